@@ -7,8 +7,8 @@ GOTESTSUM = gotest.tools/gotestsum@v1.13.0
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 
-# The commits of the releases, oldest first.
-RELEASES = $(shell bash -c '. scripts/lib/releases.sh && echo "$${commits[@]}"')
+# The commit of the newest release.
+NEWEST_RELEASE = $(shell bash -c '. scripts/lib/releases.sh && echo "$$newest"')
 
 GO_TEST = GO=$(GO) '$(CURDIR)/scripts/go-test.sh'
 DOWNLOAD = GO=$(GO) scripts/download.sh
@@ -57,9 +57,6 @@ EXPLORE = $(GO) run ./internal/test/explore
 HOURS ?= 8
 SEEDS ?=
 ROW ?=
-
-# "make compat" runs nodes of releases and of this version in one cluster. -v shows each node's version.
-COMPAT = $(GO_TEST) -v -timeout 2h -count=1 ./internal/test/compat
 
 # How long each parser is fuzzed. A failing input stays in the parser's testdata as a test.
 FUZZTIME ?= 60s
@@ -112,7 +109,7 @@ download-test:
 
 # Fills Go's module cache with everything that "make test" and "make test-ci" need.
 download: download-test
-	@$(DOWNLOAD) $(STATICCHECK) $(lastword $(RELEASES))
+	@$(DOWNLOAD) $(STATICCHECK) $(NEWEST_RELEASE)
 
 help:
 	@scripts/help.sh
@@ -145,16 +142,15 @@ test-cgroup:
 	CGO_ENABLED=0 SELFWARE_UML=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Faults of mirrored volumes, on real nodes in two guests; as root. ONLY as above. FAULTS is the number of random faults.
-# KERNEL is the unpacked package of the guests' kernel. The lab builds this version and version 0.4 in a network of its own,
-# so their modules are downloaded first.
+# KERNEL is the unpacked package of the guests' kernel. The lab builds this version and the newest release in a network of
+# its own, so their modules are downloaded first.
 KERNEL ?= bin/kernel
-RELEASE_04 = $(word 4,$(RELEASES))
 MIRROR_LAB = CGO_ENABLED=0 SELFWARE_FAULTS=$(or $(FAULTS),26) SELFWARE_MIRROR_KERNEL=$(abspath $(KERNEL)) \
 	$(GO_TEST) -trimpath -vet=off -count=1 -timeout 3h ./internal/test/mirrortest
 .PHONY: test-mirror bench-mirror
 test-mirror: $(KERNEL)
 	@scripts/test-deps.sh test-mirror
-	@$(DOWNLOAD) . $(RELEASE_04)
+	@$(DOWNLOAD) . $(NEWEST_RELEASE)
 	$(if $(findstring WordPress,$(or $(ONLY),WordPress)),scripts/wordpress-roots.sh)
 	$(MIRROR_LAB) $(if $(ONLY),-v -run '$(ONLY)')
 
@@ -343,18 +339,13 @@ bugs-systemd:
 mutation:
 	$(MUTATION) -n $(N) -seed $(SEED) $(if $(ONLY),-only $(ONLY)) $(if $(SINCE),-since $(SINCE)) $(if $(PART),-part $(PART))
 
-# Upgrades in all orders, downgrades, simulated later versions, and the stored data of each release. The tests with containers
-# need root. `make test-ci` has one upgrade from the newest release. ONLY is a pattern for names of tests.
-# PART is "all", or a list of "stored" and the versions to upgrade from, as in PART=0.7. Without PART and ONLY, these are
-# the stored data, the newest two releases and one older release in turn.
-COMPAT_PARTS = $(or $(PART),$(if $(ONLY),all),stored $(shell bash -c '. scripts/lib/releases.sh && upgraded_versions'))
-WITHOUT_UPGRADE = ^Test(Stored|ChangesHaveTheirPlaces)
-COMPAT_TESTS = $(or $(value ONLY),$(if $(filter-out stored,$(COMPAT_PARTS)),,$(WITHOUT_UPGRADE)))
+# Upgrades from the newest release in all orders, going back, a simulated later version, and the stored data of each release.
+# The tests with containers need root. `make test-ci` has one upgrade. ONLY and SKIP are patterns for names of tests.
+# -v shows each node's version.
 compat:
 	@scripts/test-deps.sh compat
-	@$(DOWNLOAD) . $(RELEASES)
-	SELFWARE_COMPAT='$(COMPAT_PARTS)' $(COMPAT) -run '$(COMPAT_TESTS)' \
-		$(if $(filter stored all,$(COMPAT_PARTS)),,-skip '$(WITHOUT_UPGRADE)')
+	@$(DOWNLOAD) . $(NEWEST_RELEASE)
+	SELFWARE_COMPAT=1 $(GO_TEST) -v -timeout 1h -count=1 ./internal/test/compat -run '$(value ONLY)' $(if $(value SKIP),-skip '$(value SKIP)')
 
 # The binary of a release, by its commit. The tests of "make compat" build it in the same way.
 bin/compat/%/selfware-node:

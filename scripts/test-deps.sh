@@ -10,7 +10,7 @@ set -euo pipefail
 
 # A package is present if dpkg has it, or if there is a command of its name. These packages have another command or file.
 declare -A provides=(
-	[docker.io]=docker [nftables]=nft [iproute2]=ip [procps]=ps [erlang-base]=erlc [passt]=pasta [nginx-light]=nginx [knot]=knotd
+	[docker.io]=docker [nftables]=nft [iproute2]=ip [procps]=ps [erlang-base]=erlc [nginx-light]=nginx [knot]=knotd
 	[systemd]=systemd-notify [xfsprogs]=mkfs.xfs [e2fsprogs]=mkfs.ext4 [user-mode-linux]=linux.uml [rpm]=rpmbuild [nodejs]=node
 	[postgresql]=pg_ctlcluster [mariadb-server]=mariadbd [openssh-client]=ssh [openssh-server]=sshd [tini]=tini-static
 	[python3]=/usr/bin/python3 [erlang-src]='/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl'

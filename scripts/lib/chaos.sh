@@ -52,7 +52,7 @@ setup() {
 	[ "$(jq "$jq_lib workers | length" <<<"$status")" -gt 0 ] ||
 		fail "no worker is running, so there is nothing to test. Apply a tree first, such as examples/compose.yaml"
 	settle || fail "the cluster is unhealthy before any fault was injected: $waiting"
-	standing=$(list 'map(select(.culprit | not).id)' -c) || fail "the node does not list its problems: is it of an older version?"
+	standing=$(list 'map(select(.culprit | not).id)' -c) || fail "the node does not list its problems"
 }
 
 usage() { say "usage: $(basename "$0") [--dev DIR] [--bound SECONDS] $1"; exit 2; }

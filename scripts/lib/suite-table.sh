@@ -18,9 +18,8 @@ docker='docker.io docker-compose'
 erlang='erlang-base erlang-src'
 orders='postgresql redis-server gunicorn python3-redis python3-psycopg2'
 everyday="$containers restic nftables iptables ${SELFWARE_TEST_ALL:+tcsh fish zsh}"
-# Only the released versions in internal/test/compat use passt.
 tools="$everyday $docker $erlang gcc libc6-dev git curl jq procps python3 systemd strace redis-server nginx-light knot php-fpm
-	docker-registry xfsprogs e2fsprogs bzip2 xz-utils zstd debootstrap passt ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
+	docker-registry xfsprogs e2fsprogs bzip2 xz-utils zstd debootstrap ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
 # Debian has user-mode-linux for x86 only.
 uml=$([ "$(uname -m)" != x86_64 ] || echo user-mode-linux)
 
@@ -44,10 +43,8 @@ when='has_turn 1' suite test-newer-go 8 "$everyday" "$code"
 suite lint 1 '' .
 when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer relay keys internal/https internal/mirror internal/test/compat"
-suite compat/stored 3 "$tools" "$compat_paths" run_make compat PART=stored
-for version in "${versions[@]}"; do
-	when="is_upgraded $version" suite "compat/$version" 11 "$tools" "$compat_paths" run_make compat PART="$version"
-done
+suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
+suite compat/live 11 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
 race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/test/simtest)(/|$)'
 race_tools='/(internal/test|jepsen-lite)/'
 # The suites above run the tests of the documentation too.
@@ -120,7 +117,7 @@ machines_row site 14 'FirstSite'
 machines_row images 15 'Images|Memory|Containers'
 machines_row testing 9 'DebianTesting'
 when=$mirrors_changed machines_row volumes 7 'Volume|Mirror'
-when='has_turn 2' machines_row upgrade 9 'Version04'
+when='has_turn 2' machines_row upgrade 9 'PreviousRelease'
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1
 suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lite" run_make test-outages SEED=1
 suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1

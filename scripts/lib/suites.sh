@@ -27,13 +27,10 @@ describe_commit() {
 # wants_every_row reports whether the rows that are not due run too.
 wants_every_row() { [ -n "${ALL-}${FORCE-}$only" ]; }
 
-# The next three functions are the conditions for a row's variable "when". They use the variables of releases.sh.
+# The next two functions are the conditions for a row's variable "when". They use the variables of releases.sh.
 
 # has_turn N is true for every third release. N is 0, 1 or 2.
 has_turn() { ((${#commits[@]} % 3 == $1)); }
-
-# is_upgraded VERSION is true if that version gets a live upgrade.
-is_upgraded() { [[ " $(upgraded_versions) " == *" $1 "* ]]; }
 
 # has_changed PATH... is true if these files differ from the newest release, or if git cannot tell.
 has_changed() { ! git diff --quiet "$newest" -- "$@" 2>/dev/null || [ -n "$(git ls-files --others --exclude-standard -- "$@")" ]; }

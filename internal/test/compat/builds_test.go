@@ -1,9 +1,9 @@
 package compat
 
 import (
+	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,55 +40,23 @@ func compile(source, version, out string, args ...string) (build, error) {
 	return b, os.Rename(fresh, out)
 }
 
-// errNoHistory says what is needed to build a release.
-type errNoHistory struct{ why string }
-
-func (e errNoHistory) Error() string { return e.why }
-
-// releaseBuilds has the build of each release, by its commit.
-var releaseBuilds = func() map[string]func() (build, error) {
-	builds := make(map[string]func() (build, error))
-	for _, commit := range frozen.Releases() {
-		builds[commit] = sync.OnceValues(func() (build, error) { return buildRelease(commit) })
-	}
-	return builds
-}()
-
-// releasesSince returns a release and all later ones, oldest first.
-func releasesSince(first string) []string {
-	all := frozen.Releases()
-	return all[slices.Index(all, first):]
-}
-
-// buildRelease builds a commit of the project's history, unless an earlier run has left its binary.
-func buildRelease(commit string) (build, error) {
+// previous is the build of the previous release. An earlier run may have left its binary.
+var previous = sync.OnceValues(func() (build, error) {
+	const commit = frozen.Newest
 	bin := folder(commit, "selfware-node")
 	if _, err := os.Stat(bin); err == nil {
 		return build{commit, bin}, nil
 	}
-	git := exec.Command("git", "archive", commit)
-	git.Dir = lab.Root()
 	source, err := os.MkdirTemp("", "selfware-compat-")
 	if err != nil {
 		return build{}, err
 	}
 	defer os.RemoveAll(source)
-	unpack := exec.Command("tar", "x", "-C", source)
-	if unpack.Stdin, err = git.StdoutPipe(); err != nil {
+	if err := frozen.Unpack(lab.Root(), source); err != nil {
 		return build{}, err
-	}
-	if err := unpack.Start(); err != nil {
-		return build{}, err
-	}
-	if err := git.Run(); err != nil {
-		_ = unpack.Wait()
-		return build{}, errNoHistory{"git, and commit " + commit + " in the history (this may be a shallow clone or an archive)"}
-	}
-	if err := unpack.Wait(); err != nil {
-		return build{}, fmt.Errorf("cannot unpack commit %s: %w", commit, err)
 	}
 	return compile(source, commit, bin)
-}
+})
 
 // present is the build of this tree.
 var present = sync.OnceValues(func() (build, error) {
@@ -139,36 +107,19 @@ func prebuiltOrPresent(t *testing.T) build {
 	return build{"prebuilt", bin}
 }
 
-// releaseAndPresent returns the builds of a release and of this tree, or skips the test.
-func releaseAndPresent(t *testing.T, commit string) (old, now build) {
+// previousAndPresent returns the builds of the previous release and of this tree, or skips the test.
+func previousAndPresent(t *testing.T) (old, now build) {
 	t.Helper()
-	needChosenRelease(t, commit)
 	need.Program(t, "tar", "flock")
 	now = presentBuild(t)
-	old, err := releaseBuilds[commit]()
-	if missing, ok := err.(errNoHistory); ok {
-		t.Skipf("needs %v", missing)
+	old, err := previous()
+	if errors.Is(err, frozen.ErrNoHistory) {
+		t.Skip(err)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	return old, now
-}
-
-// both returns the builds of version 0.1 and of this tree, or skips the test.
-func both(t *testing.T) (old, now build) {
-	t.Helper()
-	return releaseAndPresent(t, frozen.Version01)
-}
-
-// fromEachRelease runs a test once for each release, with that release as the old build.
-func fromEachRelease(t *testing.T, test func(t *testing.T, old, now build)) {
-	t.Helper()
-	t.Parallel()
-	frozen.ForEachRelease(t, func(t *testing.T, release string) {
-		old, now := releaseAndPresent(t, release)
-		test(t, old, now)
-	})
 }
 
 // presentVariable names the build of this tree, in a process that inNamespaces has started.
@@ -189,7 +140,7 @@ func inNamespaces(t *testing.T, builds func() (now build)) bool {
 }
 
 // whole tells whether everything is to be tested, or the short form of it.
-func whole() bool { return os.Getenv(partsVariable) != "" || need.IsTestAll() }
+func whole() bool { return os.Getenv("SELFWARE_COMPAT") != "" || need.IsTestAll() }
 
 // slowInShortForm returns the interval between a client's requests. It is four times as long in the short
 // form, because serving the clients takes most of the processor time of these tests.

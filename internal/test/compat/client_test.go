@@ -35,7 +35,12 @@ type client struct {
 	written int      // requests that succeeded
 	again   int      // attempts that did not, and were made again
 	refused []string // requests that failed
+	entries int      // of the requests that succeeded, those to ledgerPath
 }
+
+// ledgerPath is the route of a tree that gets one new revision in each round. If a write to it is lost, its revision stays
+// below the number of confirmed writes for good.
+const ledgerPath = "/v1/trees/ledger"
 
 // ask is one request.
 type ask struct {
@@ -50,6 +55,7 @@ func (c *client) asks(round int) []ask {
 	}
 	return []ask{
 		{http.MethodPut, "/v1/trees/shop", c.mark(c.tree.text(round))},
+		{http.MethodPut, ledgerPath, fmt.Sprintf(`{name: ledger, children: [{id: a, run: echo %d, schedule: manual}]}`, round)},
 		verb("move", "shop/busy/wanderer"),
 		{http.MethodPost, "/v1/scale", fmt.Sprintf(`{"path": "shop/busy/jobs", "size": %d}`, 1+round%3)},
 		verb("restart", "shop/busy/pair"),
@@ -100,7 +106,7 @@ func (c *client) do(a ask, n int) {
 		try++
 		code, err := c.try(node, a, fmt.Sprintf("compat-%d", n))
 		if err == nil {
-			c.count(func() { c.written++ })
+			c.countSuccess(a)
 			return ""
 		}
 		why := fmt.Sprintf("%s %s %.80s, id %d, try %d, by %s: %v", a.method, a.path, a.body, n, try, node.Name, err)
@@ -152,6 +158,22 @@ func (c *client) count(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	change()
+}
+
+func (c *client) countSuccess(a ask) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.written++
+	if a.path == ledgerPath {
+		c.entries++
+	}
+}
+
+// confirmedEntries returns how many writes to ledgerPath the cluster has confirmed.
+func (c *client) confirmedEntries() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.entries
 }
 
 // says gives how many requests have succeeded, and those that were refused.

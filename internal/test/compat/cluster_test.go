@@ -170,6 +170,7 @@ func (m *mixed) check() {
 	if err := m.equal(); err != nil {
 		m.T.Errorf("%s: %v", m.versions(), err)
 	}
+	m.checkNoWriteIsLost()
 	if _, _, refused := m.client.says(); len(refused) > 0 {
 		m.T.Errorf("%s: requests were refused:\n%s", m.versions(), strings.Join(refused, "\n"))
 	}
@@ -181,6 +182,20 @@ func (m *mixed) check() {
 	}
 	if m.T.Failed() {
 		m.T.FailNow()
+	}
+}
+
+// checkNoWriteIsLost compares the revision of the client's ledger with the writes that the cluster has confirmed.
+func (m *mixed) checkNoWriteIsLost() {
+	m.T.Helper()
+	confirmed, revision := m.client.confirmedEntries(), 0
+	for _, t := range m.Settled().Trees {
+		if t.Name == "ledger" {
+			revision = int(t.Revision)
+		}
+	}
+	if revision < confirmed {
+		m.T.Errorf("%s: %d writes to the ledger were confirmed, but it has revision %d", m.versions(), confirmed, revision)
 	}
 }
 

@@ -7,37 +7,25 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
-	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// TestUpgradeWithContainers upgrades three nodes of a release that have containers, shipped files, volumes and a
+// TestUpgradeWithContainers upgrades three nodes of the previous release that have containers, shipped files, volumes and a
 // paused update, takes them back, and upgrades them again. No upgrade restarts a child or closes a connection. Each
 // version uses the volumes that the other has written. After the level has risen, a downgrade changes nothing.
 func TestUpgradeWithContainers(t *testing.T) {
-	needWhole(t)
-	t.Parallel()
-	for _, release := range releasesSince(frozen.Version03) {
-		t.Run(release, func(t *testing.T) { testUpgradeWithContainers(t, release) })
-	}
-}
-
-func testUpgradeWithContainers(t *testing.T, release string) {
-	if !inNamespacesWithRelease(t, release) {
+	if !inNamespacesWithRelease(t) {
 		return
 	}
-	old, now := releaseAndPresent(t, release)
+	old, now := previousAndPresent(t)
 	c := startContainers(t, old)
 	home := c.homeOf("box/db")
 	c.upgradeKeepingContainers(home, now)
@@ -47,15 +35,7 @@ func testUpgradeWithContainers(t *testing.T, release string) {
 	c.restartContainers()
 	c.moveVolumes(c.nodeAfter(home))
 
-	if release == frozen.Version03 { // going back to this version restarts containers
-		for _, p := range c.inOrder(true) {
-			c.upgrade(p, old) // with the command of version 0.3, as after a downgrade of the package
-			c.checkContainers()
-		}
-		c.Bin = old.bin
-	} else {
-		c.upgradeAll(old)
-	}
+	c.upgradeAll(old)
 	c.restartContainers()
 	c.moveVolumes(home)
 
@@ -64,17 +44,7 @@ func testUpgradeWithContainers(t *testing.T, release string) {
 	c.restartContainers()
 	c.keepingContainers(func() {
 		c.finish(now, fsm.MaxLevel)
-		if release != frozen.Version03 {
-			c.staysBeside(home, old)
-			return
-		}
-		for _, command := range []build{old, now} {
-			_, errOut, code := lab.Run(t, command.bin, "upgrade", "--data", home.Dir, "--binary", old.bin)
-			if code != 1 || !strings.Contains(errOut, "the cluster has finished its upgrade") || strings.Contains(errOut, "will restart") {
-				t.Fatalf("a downgrade at the newest level with the command of %s: exit code %d: %s", command.version, code, errOut)
-			}
-		}
-		c.check()
+		c.staysBeside(home, old)
 	})
 	c.restartContainers()
 	c.moveVolumes(c.nodeAfter(home))
@@ -87,107 +57,14 @@ func testUpgradeWithContainers(t *testing.T, release string) {
 	})
 }
 
-// TestDowngradeRestartsContainers mixes containers of version 0.3 with containers in the router, and then takes the nodes
-// back to version 0.3. Only the containers in the router restart, and nothing is left of the routers.
-func TestDowngradeRestartsContainers(t *testing.T) {
-	if !inNamespacesWithRelease(t, frozen.Version03) {
-		return
-	}
-	old, now := releaseAndPresent(t, frozen.Version03)
-	machine := describeMachineNetwork(t)
-	c := startContainers(t, old)
-	home := c.homeOf("box/db")
-	c.upgradeAll(now)
-	web := c.killPasta(c.nodeAfter(home))
-	c.checkContainers() // a new container reaches an old one
-	c.restartContainers()
-	if describeMachineNetwork(t) == machine {
-		t.Fatal("no node has a router")
-	}
-
-	restarts := map[*lab.Node]string{home: "box/db", c.nodeAfter(home): web}
-	for _, p := range c.Nodes {
-		before := c.mainProcesses()
-		c.downgradeNode(p, now, old, restarts[p])
-		c.checkContainers()
-		for i, line := range c.mainProcesses() {
-			if path, _, _ := strings.Cut(line, " "); (line != before[i]) != (path == restarts[p]) {
-				t.Fatalf("the downgrade of %s must restart only %q; before: %s; after: %s", p.Name, restarts[p], before[i], line)
-			}
-		}
-	}
-	if used := lab.Workers(c.Status())["box/db"].Budget; used.Used != 0 {
-		t.Errorf("the downgrade counts as a restart of box/db: %+v", used)
-	}
-	if after := describeMachineNetwork(t); after != machine {
-		t.Errorf("the machine's network was:\n%s\nand is:\n%s", machine, after)
-	}
-}
-
-// inNamespacesWithRelease is inNamespaces for a test in which a release runs containers.
-func inNamespacesWithRelease(t *testing.T, release string) bool {
+// inNamespacesWithRelease is inNamespaces for a test in which the previous release runs containers.
+func inNamespacesWithRelease(t *testing.T) bool {
 	t.Helper()
 	needWhole(t)
-	if release == frozen.Version03 {
-		need.Program(t, "pasta")
-	}
 	return inNamespaces(t, func() build {
-		_, now := releaseAndPresent(t, release)
+		_, now := previousAndPresent(t)
 		return now
 	})
-}
-
-// describeMachineNetwork returns the interfaces of the test's network, and whether each forwards packets.
-func describeMachineNetwork(t *testing.T) (text string) {
-	t.Helper()
-	files, _ := filepath.Glob("/proc/sys/net/ipv4/conf/*/forwarding")
-	for _, file := range files {
-		value, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		text += file + ": " + string(value)
-	}
-	return text
-}
-
-// killPasta kills the pasta of a node's only container, waits until that container has restarted, and returns its path.
-func (c *containers) killPasta(p *lab.Node) (path string) {
-	c.T.Helper()
-	var pid int
-	for _, worker := range lab.Workers(c.Status()) {
-		if worker.Node == p.Name && strings.HasPrefix(worker.Path, "box/web") {
-			path, pid = worker.Path, worker.PID
-		}
-	}
-	children, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", p.PID()))
-	for _, child := range strings.Fields(string(children)) {
-		name, _ := os.ReadFile("/proc/" + child + "/comm")
-		if pasta, _ := strconv.Atoi(child); strings.HasPrefix(string(name), "pas") { // pasta, or passt.avx2
-			_ = syscall.Kill(pasta, syscall.SIGKILL) // the wait below checks the effect
-		}
-	}
-	c.Wait("the restart of "+path, func(s apitype.Status) string {
-		if worker := lab.Workers(s)[path]; worker.Status != "running" || worker.PID == pid {
-			return fmt.Sprintf("it is %s with pid %d", worker.Status, worker.PID)
-		}
-		return ""
-	})
-	return path
-}
-
-// downgradeNode takes a node to old with the command of now, which must list the given child, or none, and must not ask.
-func (c *containers) downgradeNode(p *lab.Node, now, old build, child string) {
-	c.T.Helper()
-	_, errOut, code := lab.Run(c.T, now.bin, "upgrade", "--data", p.Dir, "--binary", old.bin)
-	if _, list, _ := strings.Cut(errOut, "They will restart:"); code != 0 || strings.TrimSpace(list) != child {
-		message := fmt.Sprintf("the downgrade of %s must list %q; exit code %d: %s", p.Name, child, code, errOut)
-		c.SkipIfStarved(message)
-		c.T.Fatal(message)
-	}
-	c.runs[p] = old.version
-	c.agents[p]++
-	c.check()
 }
 
 // containersTree is the format of a tree file. It takes an image, a second image that only the instances
@@ -344,7 +221,6 @@ func (c *containers) checkContainers() {
 	waitForVersions(c.Cluster, "box/web", "one", "one", "two")
 	for path := range lab.Workers(c.Status()) {
 		if strings.HasPrefix(path, "box/web") {
-			// The client does not half-close its connection, because many versions of pasta then repeat the answer.
 			waitForOutput(c.Cluster, path, "hello\n", "nc db 7000 -e sh -c 'echo hello; head -n 1 >/tmp/answer' && cat /tmp/answer")
 		}
 	}

@@ -22,10 +22,7 @@ children:
 // differs, by a bug that is seeded into it, takes over the state of a released leader.
 func TestCopiedFromReleased(t *testing.T) {
 	needWhole(t)
-	fromEachRelease(t, testCopiedFromReleased)
-}
-
-func testCopiedFromReleased(t *testing.T, old, now build) {
+	old, _ := previousAndPresent(t)
 	overlay, err := bug.Overlay(lab.Root(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)

@@ -19,20 +19,17 @@ func large(budget int) string {
 	return b.String()
 }
 
-// TestLargeLog: the present build keeps a log within a limit in bytes, which version 0.1
-// does not know, and each release goes on with what is left of it.
-func TestLargeLog(t *testing.T) {
+// TestGoingBackReadsSnapshots fills the log until this version has replaced a part of it by a snapshot on each node. The
+// previous release must go on from those snapshots.
+func TestGoingBackReadsSnapshots(t *testing.T) {
 	needWhole(t)
-	fromEachRelease(t, testLargeLog)
-}
-
-func testLargeLog(t *testing.T, old, now build) {
+	old, now := previousAndPresent(t)
 	m := start(t, old, 10)
-	for i := range 25 {
-		m.Submit(large(i + 1))
-	}
 	for _, p := range m.inOrder(true) {
 		m.upgrade(p, now)
+	}
+	for i := range 25 {
+		m.Submit(large(i + 1))
 	}
 	m.Wait("a snapshot on each node", func(apitype.Status) string {
 		for _, p := range m.Nodes {

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/patch"
 )
 
@@ -19,7 +19,7 @@ const next = fsm.MaxLevel + 1
 // (In the tree itself, the digest of TestFormOfTheState changes as well.)
 func newLevel() []patch.Patch {
 	return []patch.Patch{
-		patch.In("fsm/level.go", fmt.Sprintf("const MaxLevel = %d\n", next-1), fmt.Sprintf("const MaxLevel = %d\n", next)),
+		patch.In("internal/release/release.go", fmt.Sprintf("\tLevel = %d\n", next-1), fmt.Sprintf("\tLevel = %d\n", next)),
 		patch.In("fsm/level.go", fmt.Sprintf("%q}\n", levelName(next-1)), fmt.Sprintf("%q, %q}\n", levelName(next-1), levelName(next))),
 	}
 }
@@ -74,48 +74,35 @@ func newCommand() []patch.Patch {
 // TestChangesHaveTheirPlaces: the source still has what the changes of later versions replace.
 // Those versions are built by make compat alone.
 func TestChangesHaveTheirPlaces(t *testing.T) {
-	all := slices.Concat(newWords(), newLevel(), newFields(), newCommand(), unnamedChange)
+	all := slices.Concat(newWords(), newLevel(), newFields(), newCommand())
 	if _, err := patch.Write(lab.Root(), t.TempDir(), all, nil); err != nil {
 		t.Error(err)
 	}
 }
 
-// unnamedChange is one of level 0 that no level names.
-var unnamedChange = []patch.Patch{patch.In("tree/message/first.go", `"node {0} has restarted"`, `"node {0} is restarted"`)}
-
-// TestVersionToCome has a version with all of these changes join the released one and the
-// present one. It leads them and disturbs nobody. What only it can do is refused until all
-// nodes can, and then works.
+// TestVersionToCome has a version with all of these changes lead nodes of the present version. It disturbs nobody, and they
+// can restore its snapshot. What only it can do is refused until all nodes can, and then works.
 func TestVersionToCome(t *testing.T) {
 	needWhole(t)
-	fromEachRelease(t, testVersionToCome)
-}
-
-func testVersionToCome(t *testing.T, old, now build) {
+	need.Program(t, "flock")
+	now := presentBuild(t)
 	coming := later(t, "to-come", newWords(), newLevel(), newFields(), newCommand())
-	m := start(t, old, 40)
+	m := start(t, now, 40)
 	order := m.inOrder(true)
 	m.upgrade(order[0], coming)
 	m.lead(order[0])
 	m.check()
 	m.refused(coming, noted, `"note" needs level`, order[1].Name, "older version")
-	m.upgrade(order[1], now)
+	m.restore()
+	m.check()
+	m.upgrade(order[1], coming)
 	m.notFinished(coming, order[2].Name+" runs an older version")
-	m.upgrade(order[2], now)
+	m.upgrade(order[2], coming)
 	m.refused(coming, noted, `"note" needs level`)
-	m.lead(order[1])
-	m.finish(now, next-1)
-	for _, p := range order[1:] {
-		m.upgrade(p, coming)
-	}
 	m.finish(coming, next)
 	events := m.CLI("events", "--since", "0", "--data", m.Nodes[0].Dir)
-	if !strings.Contains(events, "has another agent") {
-		t.Error("no event has the new words")
-	}
-	// Only level 0 stores finished sentences. Later events get the words of the build that reads them.
-	if got, want := strings.Contains(events, "has restarted"), old.version == frozen.Version01; got != want {
-		t.Errorf("an event has the words of level 0: %v, want %v", got, want)
+	if !strings.Contains(events, "has another agent") || strings.Contains(events, "has restarted") {
+		t.Errorf("the events do not have the words of the build that reads them:\n%s", events)
 	}
 	m.lead(order[1])
 	m.Apply(noted)
@@ -123,30 +110,5 @@ func testVersionToCome(t *testing.T, old, now build) {
 	m.staysBeside(order[2], now)
 }
 
-// TestSnapshotOfAVersionToCome is restored by all, though its build has a new field in it.
-func TestSnapshotOfAVersionToCome(t *testing.T) {
-	needWhole(t)
-	old, _ := both(t)
-	m := start(t, old, 10)
-	p := m.inOrder(true)[0]
-	m.upgrade(p, later(t, "to-come", newLevel(), newCommand()))
-	m.lead(p)
-	m.restore()
-	m.check()
-}
-
 // noted uses the new key.
 const noted = "{name: noted, children: [{id: a, run: sleep 100000, env: MARK, note: ask ann}]}"
-
-// TestChangeWithoutALevel: a word of level 0 that is changed just so makes other replicas of
-// those nodes, and the tests here see it.
-func TestChangeWithoutALevel(t *testing.T) {
-	needWhole(t)
-	old, _ := both(t)
-	careless := later(t, "careless", unnamedChange)
-	m := start(t, old, 5)
-	m.takeOver(m.inOrder(false)[0], careless)
-	if err := m.equal(); err == nil || !strings.Contains(err.Error(), "the state of") {
-		t.Errorf("found: %v", err)
-	}
-}

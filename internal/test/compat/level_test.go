@@ -5,10 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -76,8 +74,7 @@ func (m *mixed) staysBeside(p *lab.Node, b build) {
 	m.T.Helper()
 	_, errOut, code := lab.Run(m.T, b.bin, "upgrade", "--data", p.Dir, "--binary", b.bin)
 	want := "the node was rolled back to the previous binary (" + m.runs[p] + ")"
-	wantOfOldRelease := "the node runs the former binary again (" + m.runs[p] + ")"
-	if code != 1 || !strings.Contains(errOut, want) && !strings.Contains(errOut, wantOfOldRelease) {
+	if code != 1 || !strings.Contains(errOut, want) {
 		m.T.Fatalf("%s: upgrade of %s to %s: exit %d, and not %q:\n%s", m.versions(), p.Name, b.version, code, want, errOut)
 	}
 	m.T.Logf("%s cannot run %s: %s", p.Name, b.version, strings.TrimSpace(errOut))
@@ -97,38 +94,4 @@ func (m *mixed) turnedAway(b build, says string) {
 		text, err := os.ReadFile(m.LogFile(p))
 		return err == nil && strings.Contains(string(text), says)
 	})
-}
-
-// secure gives keys to the cluster, closes its API, and makes all keys new. Nobody notices.
-func (m *mixed) secure() {
-	m.T.Helper()
-	for _, command := range []string{"secure", "rotate"} {
-		args := []string{command, "--data", m.Nodes[1].Dir}
-		if command == "secure" {
-			args = append(args, "--yes")
-		}
-		m.CLI(args...)
-		m.check()
-	}
-	var open apitype.Status
-	if err := lab.Get(m.Nodes[0].API()+"/v1/status", &open); err != nil || open.Cluster.Open {
-		m.T.Errorf("the API is still open (%v)", err)
-	}
-}
-
-// TestLevelRises ends an upgrade: from then on version 0.1 is told that it is too
-// old, as a new node and as the former binary of one. Then the cluster can be closed.
-func TestLevelRises(t *testing.T) {
-	needWhole(t)
-	old, now := both(t)
-	m := start(t, old, 20)
-	for _, p := range m.inOrder(true) {
-		m.upgrade(p, now)
-	}
-	m.finish(now, fsm.MaxLevel)
-	m.turnedAway(old, "start it with a newer selfware-node")
-	for _, p := range m.inOrder(true)[:2] {
-		m.staysBeside(p, old)
-	}
-	m.secure()
 }

@@ -12,21 +12,20 @@ import (
 // that has it is upgraded and goes back, and the others are upgraded.
 func TestLogsBetweenVersions(t *testing.T) {
 	needWhole(t)
-	old, now := both(t)
+	old, now := previousAndPresent(t)
 	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 3, Profile: profile})
 	c.Apply("name: t\nchildren: [{id: a, nodes: [n2], run: [sh, -c, 'echo hello; exec sleep 100000']}]")
 	prints := func(b build, at *lab.Node, want string, flags ...string) {
 		t.Helper()
 		c.Wait("the log", func(apitype.Status) string {
 			out, errs, _ := lab.Run(t, b.bin, append([]string{"logs", "t/a", "--data", at.Dir}, flags...)...)
-			if out == want || out == "" && strings.Contains(errs, want) {
+			if out == want {
 				return ""
 			}
 			return b.bin + " at " + at.Name + " prints " + out + errs
 		})
 	}
 	prints(now, c.Nodes[0], "hello\n", "-n", "5")
-	prints(now, c.Nodes[0], "runs a version that is too old for that; upgrade it", "--since", "1h")
 	for i, step := range []struct {
 		node int
 		to   build
@@ -40,5 +39,5 @@ func TestLogsBetweenVersions(t *testing.T) {
 			prints(now, at, strings.Repeat("hello\n", i+2))
 		}
 	}
-	prints(now, c.Nodes[0], "hello\nhello\n", "--since", "1h") // the lines that this version has stored
+	prints(now, c.Nodes[0], strings.Repeat("hello\n", 6), "--since", "1h") // each version has stored some of the lines
 }

@@ -15,10 +15,7 @@ import (
 func TestKeeperGoesBack(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "python3", "systemd-notify")
-	fromEachRelease(t, testKeeperGoesBack)
-}
-
-func testKeeperGoesBack(t *testing.T, old, now build) {
+	old, now := previousAndPresent(t)
 	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: profile})
 	cli := func(args ...string) { c.CLI(append(args, "--data", c.Nodes[0].Dir)...) }
 	await := func(processes int, statuses ...string) {

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -36,15 +34,15 @@ services:
 volumes: {files: {}}
 `
 
-// TestScratchFolderBecomesAFile deploys a tracked file as scratch with version 0.7, which gives an empty folder. After an
-// upgrade, the next change gives each run a writable copy, and a rollback still starts.
-func TestScratchFolderBecomesAFile(t *testing.T) {
+// TestScratchFileIsCopiedForEachRun deploys a tracked file as scratch with the previous release. A run keeps its writable copy
+// during an upgrade. Later runs get a new copy, also after a change and after its rollback.
+func TestScratchFileIsCopiedForEachRun(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "git")
-	if !inNamespacesWithRelease(t, frozen.Version07) {
+	if !inNamespacesWithRelease(t) {
 		return
 	}
-	old, now := releaseAndPresent(t, frozen.Version07)
+	old, now := previousAndPresent(t)
 	c := checkout{lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: "wan"}), t.TempDir()}
 	data, image := c.Nodes[0].Dir, imagetest.Tiny(t, imagetest.Options{}).Archive(t, "box:1")
 	c.track("compose.yaml", fmt.Sprintf(scratchFileProject, image, 1))
@@ -52,28 +50,26 @@ func TestScratchFolderBecomesAFile(t *testing.T) {
 		c.track(name, "git\n")
 	}
 	const eachPath = "for f in /conf /app/conf /files/conf /media/conf; do "
-	const expectFolders = eachPath + "test -d $f || echo $f; done"
+	const readCopies, fromGit = eachPath + "cat $f; done", "git\ngit\ngit\ngit\n"
+	const changeCopies = eachPath + "echo own >$f && chmod 400 $f; done"
 	c.deploy(0, "Applied")
+	c.expectOutput("", changeCopies)
 
 	c.upgradeNode(now)
-	c.deploy(0, "a writable copy needs level 7", "--safe")
-	c.CLI("upgrade", "--finish", "--yes", "--data", data)
-	waitForLevel(c.Cluster, fsm.MaxLevel)
-	if output := c.deploy(0, "no changes", "--safe"); !strings.Contains(output, "/conf is still an empty folder") {
-		t.Errorf("apply does not say that the copy comes later:\n%s", output)
-	}
-	c.expectOutput("", expectFolders)
+	c.deploy(0, "no changes", "--safe")
+	c.expectOutput("own\nown\nown\nown\n", readCopies)
 
 	c.track("compose.yaml", fmt.Sprintf(scratchFileProject, image, 2))
 	c.track("media/new", "git\n")
 	c.deploy(0, "missing or empty there: ./media/new;", "--safe")
-	c.expectOutput("git\ngit\ngit\ngit\n", eachPath+"cat $f && echo own >$f && chmod 400 $f; done")
+	c.expectOutput(fromGit, readCopies)
+	c.expectOutput("", changeCopies)
 	if output := c.deploy(0, "no changes", "--safe"); strings.Contains(output, "warning: shop/web") {
 		t.Errorf("a warning is repeated:\n%s", output)
 	}
 	c.CLI("restart", "shop/web", "--wait", "--data", data)
-	c.expectOutput("git\ngit\ngit\ngit\n", eachPath+"cat $f; done")
+	c.expectOutput(fromGit, readCopies)
 
 	c.CLI("rollout", "revert", "shop", "--wait", "--data", data)
-	c.expectOutput("", expectFolders)
+	c.expectOutput(fromGit, readCopies)
 }

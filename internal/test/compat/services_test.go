@@ -12,33 +12,15 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// TestUpgradeWithServices upgrades three nodes of the newest release that have ports, a URL, secrets, jobs and
+// TestUpgradeWithServices upgrades three nodes of the previous release that have ports, a URL, secrets, jobs and
 // exclusive children, while clients use the ports and the API. No process changes and no request
 // fails. One node goes back and forward again. After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
-	old, now := releaseAndPresent(t, frozen.Newest)
-	testUpgradeWithServices(t, old, now)
-}
-
-// TestUpgradeWithServicesFromOlderReleases skips releases, and so levels.
-func TestUpgradeWithServicesFromOlderReleases(t *testing.T) {
-	needWhole(t)
-	t.Parallel()
-	releases := releasesSince(frozen.Version02)
-	for _, release := range releases[:len(releases)-1] {
-		t.Run(release, func(t *testing.T) {
-			old, now := releaseAndPresent(t, release)
-			testUpgradeWithServices(t, old, now)
-		})
-	}
-}
-
-func testUpgradeWithServices(t *testing.T, old, now build) {
+	old, now := previousAndPresent(t)
 	s := startServices(t, old)
 	order := s.inOrder(false)
 	s.upgradeUnderLoad(order[0], now)
@@ -55,20 +37,11 @@ func testUpgradeWithServices(t *testing.T, old, now build) {
 	s.checkServices()
 }
 
-// TestUpgradeWithServicesLeaderFirst has the present version lead nodes of a release, then takes
-// all nodes back under a leader of that release, and forward again. Version 0.1 has no ports.
+// TestUpgradeWithServicesLeaderFirst has the present version lead nodes of the previous release, then takes
+// all nodes back under a leader of that release, and forward again.
 func TestUpgradeWithServicesLeaderFirst(t *testing.T) {
 	needWhole(t)
-	t.Parallel()
-	for _, release := range releasesSince(frozen.Version02) {
-		t.Run(release, func(t *testing.T) {
-			old, now := releaseAndPresent(t, release)
-			testUpgradeWithServicesLeaderFirst(t, old, now)
-		})
-	}
-}
-
-func testUpgradeWithServicesLeaderFirst(t *testing.T, old, now build) {
+	old, now := previousAndPresent(t)
 	s := startServices(t, old)
 	for _, to := range []build{now, old, now} {
 		order := s.inOrder(true)
@@ -146,11 +119,7 @@ func startServices(t *testing.T, b build) *services {
 	if s.servers = s.serverProcesses(); len(s.servers) != 3 {
 		t.Fatalf("want three servers, have %q", s.servers)
 	}
-	targets := echoTargets(s.addresses)
-	if s.level >= urlLevel {
-		targets = append(targets, startSite(s.Cluster, self)...)
-	}
-	s.traffic = startTraffic(t, targets)
+	s.traffic = startTraffic(t, append(echoTargets(s.addresses), startSite(s.Cluster, self)...))
 	return s
 }
 

@@ -13,12 +13,8 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-const (
-	// urlLevel is the first level at which a port can have a URL.
-	urlLevel = 3
-	// webServerArg, as the first argument, makes the test binary a web server. It answers with the URL that was requested.
-	webServerArg = "web-server"
-)
+// webServerArg, as the first argument, makes the test binary a web server. It answers with the URL that was requested.
+const webServerArg = "web-server"
 
 func init() {
 	if len(os.Args) != 3 || os.Args[1] != webServerArg {

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -35,23 +34,15 @@ type checkout struct {
 	dir string
 }
 
-// TestTrackedFilesOfComposeProjects deploys a project with tracked files in its writable folders, which version 0.5 left out
-// and version 0.6 mounted on top. After an upgrade the same project changes nothing, and no commit hides an upload.
+// TestTrackedFilesOfComposeProjects deploys a project with tracked files in its writable folders. After an upgrade the same
+// project changes nothing, and no commit hides an upload.
 func TestTrackedFilesOfComposeProjects(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "git")
-	t.Parallel()
-	for _, release := range releasesSince(frozen.Version05) {
-		t.Run(release, func(t *testing.T) {
-			if inNamespacesWithRelease(t, release) {
-				testTrackedFiles(t, release)
-			}
-		})
+	if !inNamespacesWithRelease(t) {
+		return
 	}
-}
-
-func testTrackedFiles(t *testing.T, release string) {
-	old, now := releaseAndPresent(t, release)
+	old, now := previousAndPresent(t)
 	c := checkout{lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: "wan"}), t.TempDir()}
 	data := c.Nodes[0].Dir
 	c.track("compose.yaml", fmt.Sprintf(trackedFilesProject, imagetest.Tiny(t, imagetest.Options{}).Archive(t, "box:1")))
@@ -64,11 +55,6 @@ func testTrackedFiles(t *testing.T, release string) {
 
 	c.upgradeNode(now)
 	c.deploy(0, "no changes", "--safe")
-	if release == frozen.Version06 {
-		c.track("media/avatars/default", "git\n")
-		c.deploy(1, "a new mount at /media/avatars", "--safe")
-		c.git("rm", "-rf", "media/avatars")
-	}
 	c.CLI("upgrade", "--finish", "--yes", "--data", data)
 	waitForLevel(c.Cluster, fsm.MaxLevel)
 	c.deploy(0, "no changes", "--safe")
@@ -82,7 +68,7 @@ func testTrackedFiles(t *testing.T, release string) {
 	c.checkNewTreeOnOldVolume()
 }
 
-// checkNewTreeOnOldVolume deploys as after a restore. The volume of version 0.6 has stubs in place of the tracked files.
+// checkNewTreeOnOldVolume deploys as after a restore.
 func (c checkout) checkNewTreeOnOldVolume() {
 	c.deploy(0, "PATH: shipped", "--safe")
 	c.expectOutput("upload\ngit\ngit\n", "cat /media/avatars/1 /media/logo /media/icons/a")

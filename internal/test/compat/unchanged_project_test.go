@@ -8,13 +8,12 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
 
-// unchangedProject is the format of a Compose file, and takes an image. It has what the releases convert differently:
+// unchangedProject is the format of a Compose file, and takes an image. It has what is hard to convert:
 // tracked files in a data folder, among them a database's side file, and a tracked file that is listed as scratch. Its
 // service "mailer" always fails, so the first deploy never finishes.
 const unchangedProject = `name: shop
@@ -31,23 +30,15 @@ services:
     command: [sh, -c, "exit 1"]
 `
 
-// TestUnchangedProjectRestartsNothing deploys a project with a release, and applies it again after an upgrade, at the
-// release's level and at the newest one. The tree keeps its revision, and the service keeps its process.
+// TestUnchangedProjectRestartsNothing deploys a project with the previous release, and applies it again after an upgrade, at
+// that release's level and at the newest one. The tree keeps its revision, and the service keeps its process.
 func TestUnchangedProjectRestartsNothing(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "git")
-	t.Parallel()
-	for _, release := range releasesSince(frozen.Version06) {
-		t.Run(release, func(t *testing.T) {
-			if inNamespacesWithRelease(t, release) {
-				testUnchangedProject(t, release)
-			}
-		})
+	if !inNamespacesWithRelease(t) {
+		return
 	}
-}
-
-func testUnchangedProject(t *testing.T, release string) {
-	old, now := releaseAndPresent(t, release)
+	old, now := previousAndPresent(t)
 	c := checkout{lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: "wan"}), t.TempDir()}
 	data := c.Nodes[0].Dir
 	c.track("compose.yaml", fmt.Sprintf(unchangedProject, imagetest.Tiny(t, imagetest.Options{}).Archive(t, "box:1")))
@@ -56,7 +47,7 @@ func testUnchangedProject(t *testing.T, release string) {
 	}
 	apply := []string{"apply", filepath.Join(c.dir, "compose.yaml"), "--safe", "--data", data}
 	c.CLI(apply...)
-	waitForOutput(c.Cluster, "shop/web", "", "echo upload >/media/upload && echo kept >/state.json/note")
+	waitForOutput(c.Cluster, "shop/web", "", "echo upload >/media/upload && echo kept >/state.json")
 	before := lab.Workers(c.Wait("the failure of shop/mailer", func(s apitype.Status) string {
 		if mailer := lab.Workers(s)["shop/mailer"]; mailer.Restarts == 0 {
 			return "it is " + mailer.Status
@@ -73,7 +64,7 @@ func testUnchangedProject(t *testing.T, release string) {
 		if web := lab.Workers(s)["shop/web"]; web.PID != before.PID || web.Epoch != before.Epoch || s.Trees[0].Revision != 1 {
 			t.Errorf("%s, the tree has revision %d, and shop/web is\n%+v\nbut it was\n%+v", when, s.Trees[0].Revision, web, before)
 		}
-		c.expectOutput("git\nupload\nkept\n", "cat /media/logo /media/upload /state.json/note")
+		c.expectOutput("git\nupload\nkept\n", "cat /media/logo /media/upload /state.json")
 	}
 	c.upgradeNode(now)
 	applyAgain("after the upgrade")

@@ -4,19 +4,17 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// TestReleasedAndPresent takes a cluster of the released version over, node by node, and
-// back: with an old leader, which is last, and with a new one, which leads old followers.
-func TestReleasedAndPresent(t *testing.T) {
+// TestUpgradeInEachOrder upgrades a cluster of the previous release with its leader last, takes it back, and upgrades it with
+// its leader first. Then it raises the level, and replaces all keys.
+func TestUpgradeInEachOrder(t *testing.T) {
 	needWhole(t)
-	fromEachRelease(t, testReleasedAndPresent)
-}
-
-func testReleasedAndPresent(t *testing.T, old, now build) {
+	old, now := previousAndPresent(t)
 	m := start(t, old, 200)
 	m.check()
 	for _, p := range m.inOrder(false) {
@@ -36,6 +34,9 @@ func testReleasedAndPresent(t *testing.T, old, now build) {
 	for _, p := range order[1:] {
 		m.upgrade(p, now)
 	}
+	m.finish(now, fsm.MaxLevel)
+	m.CLI("rotate", "--data", m.Nodes[1].Dir)
+	m.check()
 }
 
 // TestUpgradedKeeperLeavesNothing: what a node of the released version has started ends with its
@@ -44,10 +45,7 @@ func TestUpgradedKeeperLeavesNothing(t *testing.T) {
 	needWhole(t)
 	need.Root(t)
 	need.Program(t, "setpriv", "setsid")
-	fromEachRelease(t, testUpgradedKeeperLeavesNothing)
-}
-
-func testUpgradedKeeperLeavesNothing(t *testing.T, old, now build) {
+	old, now := previousAndPresent(t)
 	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: profile})
 	c.Apply(`name: kept
 children:

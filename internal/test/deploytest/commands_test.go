@@ -56,9 +56,6 @@ func (tm *team) prepareCommand(ctx context.Context, program string, args ...stri
 }
 
 func (tm *team) startCommand(args ...string) *command {
-	if args[0] == "apply" && !tm.listsRisks {
-		args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return arg == "--safe" || arg == "--yes" })
-	}
 	args, watch := tm.replaceWait(args)
 	ctx, cancel := context.WithTimeout(tm.ctx, commandLimit)
 	c, cmd := &command{args: args, done: make(chan struct{})}, tm.prepareCommand(ctx, tm.program, args...)

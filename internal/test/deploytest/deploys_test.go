@@ -24,8 +24,8 @@ func (tm *team) commitAndDeploy(s step) {
 		base = tm.releases[(len(tm.releases)-1)/2].commit
 	}
 	next, before := base.withChanges(s, tm.freshNumber()), tm.fetchTree().Revision
-	// The side service of a first deploy runs anyway, and the previous version offers no way out of its second failure.
-	next.RerunsSide = next.RerunsSide && tm.isLive() && tm.stage != beforeUpgrade && !tm.stopped["side"]
+	// The side service of a first deploy runs anyway.
+	next.RerunsSide = next.RerunsSide && tm.isLive() && !tm.stopped["side"]
 	tm.expectChange(next)
 	tm.monitor.setHeld("migrate", s.has("migration=slow"))
 	apply := tm.startDeploy(next)

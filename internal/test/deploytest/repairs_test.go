@@ -53,9 +53,6 @@ func (tm *team) repairDeploy(s step, faulty commit, apply *command) {
 		tm.waitUntil(faultDeadline, tm.monitor.isMigrationStuck)
 	}
 	tm.judgeFailedUpdate(s, faulty, apply)
-	if faulty.RerunsSide && !s.has("fix") {
-		tm.stopSideIfAwaited()
-	}
 	tm.followAdvice(apply)
 	corrected := faulty.withChanges(step{"commit", "code"}, tm.freshNumber())
 	apply = tm.waitForExit(tm.startDeploy(corrected))
@@ -127,7 +124,7 @@ func (tm *team) loseNode(s step) {
 func (tm *team) loseMigration(slow commit, apply *command) *command {
 	tm.runWithoutNodeOf("migrate", func() {
 		hasCopy := tm.waitUntil(slowMigration, func() bool { return tm.monitor.isActive("migrate") })
-		tm.require(oneMigration, !hasCopy || tm.cluster.Status().Cluster.Level < 6, "a copy has started while the node was lost")
+		tm.require(oneMigration, !hasCopy, "a copy has started while the node was lost")
 	})
 	tm.monitor.setHeld("migrate", false)
 	if !tm.waitForExit(apply).succeeded { // it may have talked to that node, or the database may have been there

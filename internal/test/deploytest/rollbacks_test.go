@@ -19,7 +19,7 @@ const haltPatience = 30 * time.Second
 // the team rolls it back as advised, unless the step has the word "fix".
 func (tm *team) judgeFailedUpdate(s step, faulty commit, apply *command) {
 	isJudged := faulty.hasFaultyWeb() || faulty.RerunsSide
-	if !isJudged || !tm.isLive() || apply.succeeded || tm.stage == beforeUpgrade {
+	if !isJudged || !tm.isLive() || apply.succeeded {
 		return
 	}
 	update := tm.waitForVerdictOn(faulty)
@@ -75,23 +75,21 @@ func (tm *team) explainHalt(faulty commit, update apitype.Rollout) string {
 		return "the site has errors, and an updated service has a volume"
 	case !update.Correction:
 		return ""
-	case tm.stage == levelHeld:
-		return "the first deploy has not finished, and the cluster has the previous level"
 	case faulty.RerunsSide && !hasWebCrashed, !tm.monitor.hasMigrated(faulty.Version):
 		return "the first deploy has not finished, and no service that served has failed"
 	}
 	return ""
 }
 
-// offersRevert reports whether a halted update comes with the advice to roll it back. The new command must list it
-// among the remedies, and print it if it has waited for the update. The old command may lack that advice.
+// offersRevert reports whether a halted update comes with the advice to roll it back. The cluster must list it
+// among the remedies, and the command must print it if it has waited for the update.
 func (tm *team) offersRevert(apply *command) bool {
 	const revert = "selfware-node rollout revert shop"
 	isRevert := func(r view.Remedy) bool { return r.Command == revert }
 	isListed := slices.ContainsFunc(tm.fetchProblems(), func(p view.Problem) bool {
 		return p.Kind == "update_halted" && slices.ContainsFunc(p.Remedies, isRevert)
 	})
-	printsAdvice := tm.program == tm.binary && slices.Contains(apply.args, "--wait")
+	printsAdvice := slices.Contains(apply.args, "--wait")
 	isPrinted := !printsAdvice || strings.Contains(apply.output, "`"+revert+"`")
 	return isListed && isPrinted || tm.fetchUpdate().Status != "halted"
 }
@@ -101,7 +99,7 @@ func (tm *team) waitForRollback(r rule) {
 	var update apitype.Rollout
 	isOver := tm.waitUntil(poll.Deadline, func() bool {
 		update = tm.fetchUpdate()
-		return update.Status == "reverted" || tm.stage != upgraded && isRolledBack(update)
+		return update.Status == "reverted"
 	})
 	tm.require(r, isOver, fmt.Sprintf("the rollback has not finished: %+v", update))
 	tm.waitForInstances(r)

@@ -55,14 +55,6 @@ func (tm *team) watchChange(ctx context.Context, w *watch) (hasSucceeded bool) {
 	return hasSucceeded
 }
 
-// stopSideIfAwaited stops the side service, as status advises, if a rollback cannot finish because it keeps crashing. That
-// happens only below level 7.
-func (tm *team) stopSideIfAwaited() {
-	if update := tm.fetchUpdate(); tm.stage != upgraded && update.Status == "reverting" && isRolledBack(update) {
-		tm.stopService(step{"stop", "side"})
-	}
-}
-
 // hasFailed reports whether the update is halted, or whether a rollback has replaced the revision of an apply.
 func (w *watch) hasFailed(tree apitype.TreeStatus) bool {
 	if tree.Rollout == nil {

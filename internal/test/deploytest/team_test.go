@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -50,7 +49,6 @@ type team struct {
 	visitors   *visitors
 	monitor    *monitor
 	home       string
-	listsRisks bool // apply has --safe and --yes, as from version 0.6 on
 	background sync.WaitGroup
 
 	binary, previous string // previous is "" in a history without an upgrade
@@ -98,7 +96,6 @@ func newTeam(t *testing.T, o order) *team {
 	tm.checkout.writeFile("key", tm.secret)
 	// The profile wan has the fewest heartbeats, and the most patience with a busy machine.
 	tm.cluster = lab.StartCluster(t, lab.Config{Bin: tm.program, Nodes: 3, Profile: "wan", Logs: o.Logs})
-	tm.listsRisks = strings.Contains(tm.cluster.CLI("apply", "--help"), "--safe")
 	tm.visitors.useNode(tm.cluster.Nodes[0].IP)
 	tm.visitors.useHosts(tm.head().Host)
 	tm.background.Go(tm.visitors.keepVisiting)

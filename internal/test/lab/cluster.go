@@ -109,16 +109,10 @@ func (c *Cluster) Form(count int) {
 	c.Settled()
 }
 
-// waitForKeys waits until a new cluster has made its keys. Until then, version 0.2 refuses secrets and
-// credentials.
+// waitForKeys waits until a new cluster has made its keys.
 func (c *Cluster) waitForKeys() {
 	c.T.Helper()
 	first := c.Nodes[0]
-	var version apitype.Version
-	poll.NoError(c.T, "the version of "+first.Name, func() error { return Get(first.API()+"/v1/version", &version) })
-	if version.Level == 0 {
-		return // version 0.1 has no keys
-	}
 	poll.Wait(c.T, "the keys of the new cluster", func() string {
 		_, stderr, code := Run(c.T, c.Bin, "access", "ca", "--data", first.Dir)
 		if code != 0 {

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
-// shopTree is examples/site as a tree file, because version 0.4 cannot apply a Compose file.
+// shopTree is examples/site as a tree file.
 const shopTree = `edition: 2
 name: shop
 children:
@@ -28,12 +30,13 @@ children:
     ports: {http: {listen: 8000, url: "https://shop.example.com"}}
 `
 
-// TestUpgradeFromVersion04 takes over a cluster that was installed by hand from packages, and upgrades it under writes.
-func TestUpgradeFromVersion04(t *testing.T) {
+// TestUpgradeFromPreviousRelease takes over a cluster that was installed by hand from packages, and upgrades it
+// under writes.
+func TestUpgradeFromPreviousRelease(t *testing.T) {
 	needMachines(t)
 	s := bootShop(t, debian13, debian13, debian13)
 	s.runStep("project", s.copyProject)
-	s.runStep("install", s.installVersion04)
+	s.runStep("install", s.installPreviousRelease)
 	s.runStep("deploy", func() {
 		s.run(usePebble)
 		s.writeFile("shop.yaml", shopTree)
@@ -55,17 +58,16 @@ func TestUpgradeFromVersion04(t *testing.T) {
 			m.expect("dpkg-query --show selfware", "selfware\t1.0.0")
 			m.expectMemoryReserve()
 		}
-		s.run(`selfware-node status --json | grep -E '"level": [4-9]'`) // version 0.4 has level 3
+		s.run(fmt.Sprintf(`selfware-node status --json | grep -w '"level": %d'`, release.Level))
 	})
 	s.runStep("failure", func() { s.cutPowerOfDatabase() })
 }
 
-// installVersion04 forms a cluster and logs the laptop in. That version needs the public addresses for a login.
-func (s *shop) installVersion04() {
+// installPreviousRelease forms a cluster and logs the laptop in.
+func (s *shop) installPreviousRelease() {
 	source := s.t.TempDir()
-	_, err := runOnHost("sh", "-c", `git archive "$0" | tar -x -C "$1"`, frozen.Version04, source)
-	check(s.t, err)
-	deb, err := buildRelease(source, "0.4.0")
+	check(s.t, frozen.Unpack(lab.Root(), source))
+	deb, err := buildRelease(source, release.Name(release.PreviousLevel)+".0")
 	check(s.t, err)
 	s.installClientFromDeb(deb)
 	first := s.machines[0]

@@ -1,6 +1,7 @@
 package mirrortest
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/selfware/selfware/gossip"
@@ -8,12 +9,12 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
-// TestNodesOfTwoVersions lets version 0.4 create a mirror, and upgrades only its home. The mirror then grows, and fails over in
-// both directions, first under a leader of version 0.4.
+// TestNodesOfTwoVersions lets the previous release create a mirror, and upgrades only its home. The mirror then grows, and
+// fails over in both directions, first under a leader of the previous release.
 func TestNodesOfTwoVersions(t *testing.T) {
 	c := newMachines(t, hardware{})
 	present := c.program
-	c.program = buildRelease(t, frozen.Version04)
+	c.program = buildPreviousRelease(t)
 	c.startNodes(gossip.WAN)
 	c.applyTree(sqlite.child(sqlite.size))
 	w := c.startWriter(sqlite)
@@ -33,12 +34,14 @@ func TestNodesOfTwoVersions(t *testing.T) {
 	}
 }
 
-// buildRelease returns the binary of a commit of the project's history.
-func buildRelease(t *testing.T, commit string) string {
-	source, binary := t.TempDir(), programs+"/selfware-node-"+commit
-	if err := runOnHost("git -C " + lab.Root() + " archive " + commit + " | tar x -C " + source); err != nil {
-		t.Skipf("needs git, and the commit %s: %v", commit, err)
+// buildPreviousRelease builds that release from the project's history, and returns its binary.
+func buildPreviousRelease(t *testing.T) string {
+	source, binary := t.TempDir(), programs+"/selfware-node-"+frozen.Newest
+	err := frozen.Unpack(lab.Root(), source)
+	if errors.Is(err, frozen.ErrNoHistory) {
+		t.Skip(err)
 	}
+	check(t, err)
 	check(t, lab.Build(source, binary, "-trimpath"))
 	return binary
 }

@@ -72,12 +72,10 @@ func TestSuitesThatPassedAreSkipped(t *testing.T) {
 // fakeConditions has a row for each kind of condition. There are RELEASES releases, and the newest has the tag "release".
 const fakeConditions = `
 commits=($(seq "${RELEASES-3}")) newest=release
-upgraded_versions() { echo 0.1 0.3; }
 run_suite() { echo "$1" >>bin/ran; }
 all_groups() {
 	when='has_turn 1' suite turn 1 '' .
-	when='is_upgraded 0.2' suite from/0.2 1 '' .
-	when='is_upgraded 0.3' suite from/0.3 1 '' .
+	when='has_turn 2' suite later 1 '' .
 	when='has_changed docs/*.md' suite docs 1 '' .
 	suite always 1 '' .
 }
@@ -85,18 +83,18 @@ run_and_summarize all_groups
 `
 
 func TestRowsThatAreNotDueAreSkipped(t *testing.T) {
-	const everything = "turn from/0.2 from/0.3 docs always"
+	const everything = "turn later docs always"
 	runSteps(t, []string{"groups.sh", "suites.sh"}, fakeConditions, []step{
-		{what: "fresh clone", change: createRepository + " && git tag release", ran: "from/0.3 always", summary: "not due"},
+		{what: "fresh clone", change: createRepository + " && git tag release", ran: "always", summary: "not due"},
 		{what: "next release", env: "RELEASES=4", ran: "turn"},
-		{what: "row that is chosen by name", env: "ONLY=0.2", ran: "from/0.2"},
+		{what: "row that is chosen by name", env: "ONLY=later", ran: "later"},
 		{what: "all rows that have not passed", env: "ALL=1", ran: "docs"},
 		{what: "forced run", env: "FORCE=1", ran: everything},
-		{what: "other file", change: "echo a >main.go", ran: "from/0.3 always"},
-		{what: "untracked file", change: "touch docs/new.md", ran: "from/0.3 docs always"},
-		{what: "committed file", change: "git add -A && git commit -q -m second && rm -r .git/test-all", ran: "from/0.3 docs always"},
-		{what: "deleted file", change: "git tag -f release && rm docs/guide.md", ran: "from/0.3 docs always"},
-		{what: "no history", change: "git checkout docs && git tag -d release", ran: "from/0.3 docs always"},
+		{what: "other file", change: "echo a >main.go", ran: "always"},
+		{what: "untracked file", change: "touch docs/new.md", ran: "docs always"},
+		{what: "committed file", change: "git add -A && git commit -q -m second && rm -r .git/test-all", ran: "docs always"},
+		{what: "deleted file", change: "git tag -f release && rm docs/guide.md", ran: "docs always"},
+		{what: "no history", change: "git checkout docs && git tag -d release", ran: "docs always"},
 	})
 }
 

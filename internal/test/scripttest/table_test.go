@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/need"
 )
 
@@ -33,7 +32,7 @@ func runBash(t *testing.T, script string, args ...string) []string {
 	cmd := exec.Command("bash", append([]string{"-eu", "-c", script, "bash"}, args...)...)
 	cmd.Dir, cmd.Stderr = root, t.Output()
 	// The variables of a make that runs this test must not reach the make that the test runs.
-	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "ONLY=", "SKIP=", "PART=")
+	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "ONLY=", "SKIP=")
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("%s: %v", script, err)
@@ -150,7 +149,7 @@ func TestEachTestIsInExactlyOneRow(t *testing.T) {
 		"machinetest": "test-machines/.*",
 		"daemontest":  "test-app/.*|test-backups|test-daemons|test-ports",
 		"systemdtest": "test-packages|test-systemd",
-		"compat":      `compat/(stored|0\.1)`, // the rows of the other versions differ only in the version
+		"compat":      "compat/.*",
 	} {
 		t.Run(folder, func(t *testing.T) {
 			var tests []string
@@ -169,24 +168,4 @@ func TestEachPackageIsInExactlyOneRowOfRace(t *testing.T) {
 	whole := row{name: "race", command: []string{"run_make", "race"}}.goTestArguments(t)
 	packages := slices.DeleteFunc(whole, func(argument string) bool { return !strings.Contains(argument, "/") })
 	checkExactlyOneRow(t, rows, packages, slices.Contains)
-}
-
-func TestEachReleaseHasARow(t *testing.T) {
-	rows := readTable(t)
-	for i := range frozen.Releases() {
-		version := "0." + strconv.Itoa(i+1)
-		if !slices.ContainsFunc(rows, func(r row) bool { return slices.Contains(r.command, "PART="+version) }) {
-			t.Errorf("no row upgrades from version %s", version)
-		}
-	}
-}
-
-func TestOlderReleasesTakeTurns(t *testing.T) {
-	readTable(t)
-	got := runBash(t, `. scripts/lib/releases.sh
-		for count in 7 8 9 15 16; do versions=($(seq -f 0.%g "$count")) && upgraded_versions; done`)
-	want := []string{"0.4 0.6 0.7", "0.1 0.7 0.8", "0.2 0.8 0.9", "0.8 0.14 0.15", "0.1 0.15 0.16"}
-	if !slices.Equal(got, want) {
-		t.Errorf("the upgrades are from %q, want %q", got, want)
-	}
 }
