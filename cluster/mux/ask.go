@@ -11,8 +11,8 @@ import (
 // askPrefix marks a question on a Join connection. The question and its answer are one line each.
 const askPrefix = "ask "
 
-// Ask sends a question to a node, and returns the result of that node's Dialer.Answer. An older version answers something
-// else. After an error the answer is empty.
+// Ask sends a question to a node, and returns the result of that node's Dialer.Answer. After
+// an error the answer is empty.
 func (d *Dialer) Ask(ctx context.Context, node, addr, question string) (answer string, err error) {
 	conn, err := d.DialNode(ctx, node, addr, Join)
 	if err != nil {

@@ -18,7 +18,6 @@ import (
 // address on one line. The other side answers with one line that says what the cluster expects of its
 // nodes. Unless the address is empty, it then opens a Join connection to that address and sends a second
 // line with the result. Instead of an address, the node may send a request for the list of nodes.
-// Releases up to 042555e just close the connection.
 
 const (
 	maxLine          = 512
@@ -29,8 +28,7 @@ const (
 	dialBackTimeout  = 3 * time.Second
 )
 
-// ErrNoDialBack: the other side does not connect back, because it runs an older release or is shutting
-// down.
+// ErrNoDialBack: the other side does not connect back, for example because it is shutting down.
 var ErrNoDialBack = errors.New("the other side does not connect back")
 
 // UnreachableError: the other side could not connect to the address.
@@ -68,8 +66,7 @@ func AskDialBack(conn net.Conn, addr string) (expects string, err error) {
 }
 
 // AskNodes asks the node at the other end of a Join connection for its list of nodes. The answer is the
-// result of the function nodes that was passed to DialBack there. An older version answers something
-// else.
+// result of the function nodes that was passed to DialBack there.
 func AskNodes(conn net.Conn) (string, error) {
 	_ = conn.SetDeadline(time.Now().Add(2 * dialBackTimeout))
 	if _, err := io.WriteString(conn, askNodes+"\n"); err != nil {
@@ -101,7 +98,7 @@ func (d *Dialer) DialBack(ctx context.Context, conn net.Conn, expects string, no
 	ctx, cancel := context.WithTimeout(ctx, dialBackTimeout)
 	defer cancel()
 	answer := reachable
-	if back, err := d.dialWithTLSFallback(ctx, conn.(*Conn).Peer(), addr, Join); err == nil {
+	if back, err := d.connect(ctx, conn.(*Conn).Peer(), addr, Join); err == nil {
 		back.Close()
 	} else {
 		answer = unreachable + describeDialError(err)
@@ -139,7 +136,6 @@ type Probe func(context.Context, netip.AddrPort) string
 
 // AskProbe asks the node at the other end of a Join connection to probe the ports of this machine. port
 // is the cluster port that this machine would use. The answer is the result of that node's Dialer.Probe.
-// An older version answers something else.
 func AskProbe(conn net.Conn, port uint16) (string, error) {
 	_ = conn.SetDeadline(time.Now().Add(dialBackTimeout))
 	if _, err := fmt.Fprint(conn, askProbe, port, "\n"); err != nil {

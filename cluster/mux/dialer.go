@@ -21,7 +21,7 @@ type Dialer struct {
 	// Starts checks whether the other node's data dir has gone back in time. Nil accepts all
 	// nodes.
 	Starts Starts
-	// TLS encrypts connections to nodes that support it. Nil means no encryption.
+	// TLS encrypts the connections. Nil means no encryption.
 	TLS *TLS
 	// HandshakeTimeout limits the handshake, and also the dial if ctx has no deadline. Zero
 	// means 5 s.
@@ -41,41 +41,20 @@ func (d *Dialer) DialPurpose(ctx context.Context, addr string, p Purpose) (net.C
 // DialNode is like DialPurpose, but fails with ErrWrongNode if the node at addr does not have the id
 // node. An empty id accepts any node.
 func (d *Dialer) DialNode(ctx context.Context, node, addr string, p Purpose) (net.Conn, error) {
-	c, err := d.dialWithTLSFallback(ctx, node, addr, p)
+	c, err := d.connect(ctx, node, addr, p)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to %s for %s: %w", addr, p, err)
 	}
 	return c, nil
 }
 
-func (d *Dialer) dialWithTLSFallback(ctx context.Context, node, addr string, p Purpose) (*Conn, error) {
+// connect opens a connection and runs the handshake.
+func (d *Dialer) connect(ctx context.Context, node, addr string, p Purpose) (*Conn, error) {
 	if err := errors.Join(d.Self.Validate(), p.validate()); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(d.HandshakeTimeout, DefaultHandshakeTimeout))
 	defer cancel()
-	if d.TLS == nil {
-		return d.dialOnce(ctx, node, addr, p, false)
-	}
-	if !d.TLS.usesPlaintext(addr) {
-		c, err := d.dialOnce(ctx, node, addr, p, true)
-		if !errors.Is(err, errNoTLS) || d.TLS.clusterHasKeys() {
-			return c, err
-		}
-	}
-	c, err := d.dialOnce(ctx, node, addr, p, false)
-	if errors.Is(err, errMustEncrypt) { // the node has been upgraded, or somebody in the middle suppressed TLS
-		d.TLS.setPlaintext(addr, false)
-		return d.dialOnce(ctx, node, addr, p, true)
-	}
-	if err == nil {
-		d.TLS.setPlaintext(addr, true)
-	}
-	return c, err
-}
-
-// dialOnce opens a connection and runs the handshake.
-func (d *Dialer) dialOnce(ctx context.Context, node, addr string, p Purpose, encrypt bool) (*Conn, error) {
 	open := d.Dial
 	if open == nil {
 		open = dialTCP
@@ -84,7 +63,7 @@ func (d *Dialer) dialOnce(ctx context.Context, node, addr string, p Purpose, enc
 	if err != nil {
 		return nil, err
 	}
-	c, err := d.runHandshake(ctx, nc, p, encrypt)
+	c, err := d.runHandshake(ctx, nc, p)
 	if err == nil && node != "" && c.peer != node {
 		err = fmt.Errorf("%w: %s was expected there, but %s is there now", ErrWrongNode, node, c.peer)
 	}
@@ -98,12 +77,11 @@ func (d *Dialer) dialOnce(ctx context.Context, node, addr string, p Purpose, enc
 	return c, nil
 }
 
-// runHandshake runs the dialer's side of the handshake until ctx ends. The connection that it returns is
-// encrypted if encrypt is true.
-func (d *Dialer) runHandshake(ctx context.Context, nc net.Conn, p Purpose, encrypt bool) (c *Conn, err error) {
+// runHandshake runs the dialer's side of the handshake until ctx ends.
+func (d *Dialer) runHandshake(ctx context.Context, nc net.Conn, p Purpose) (c *Conn, err error) {
 	stop := context.AfterFunc(ctx, func() { nc.SetDeadline(time.Unix(1, 0)) })
 	l := handshakeConn{Conn: nc}
-	if encrypt {
+	if d.TLS != nil {
 		l, err = d.TLS.encryptDialed(nc)
 	}
 	if err == nil {
@@ -120,7 +98,7 @@ func (d *Dialer) runHandshake(ctx context.Context, nc net.Conn, p Purpose, encry
 
 // exchangeHello sends the hello, checks the reply and sends the dialer's MAC.
 func (d *Dialer) exchangeHello(l handshakeConn, p Purpose) (*Conn, error) {
-	h := newHello(d.Self, p, d.TLS != nil && l.binding == nil)
+	h := newHello(d.Self, p)
 	if _, err := l.Write(h.raw); err != nil {
 		return nil, err
 	}
@@ -163,8 +141,6 @@ func (d *Dialer) refusalError(rp reply, p Purpose) error {
 		return &ClusterError{Ours: d.Self.ClusterID, Theirs: rp.detail}
 	case codeStale:
 		return ErrStale
-	case codeEncrypt:
-		return errMustEncrypt
 	case codeRefused:
 		return ErrRefused
 	case codeVersion:

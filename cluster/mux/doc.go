@@ -36,11 +36,7 @@
 // Each side has a different label, so a MAC can be neither replayed nor reflected. The key is never
 // sent.
 //
-// A node of release 042555e does not support TLS, and closes a connection that begins with it. The
-// dialer then connects without encryption, and puts a mark in its nonce to say that it supports TLS. A
-// mux that also supports TLS refuses that mark, so an attacker who suppresses TLS only prevents the
-// connection. A cluster with keys allows no unencrypted connections, and refuses such a release with a
-// version error.
+// Only benchmarks and simulations run without TLS. A side with TLS never accepts a side without it.
 //
 // # Guarantees
 //

@@ -34,17 +34,14 @@ var (
 	// ErrHungUp: the other side closed the connection during the handshake without giving a
 	// reason. It may be overloaded, stopping, or another program.
 	ErrHungUp = errors.New("the other side closed the connection during the handshake")
-	// errUnencrypted: the dialer assumed that this node does not support TLS, as was true before an
-	// upgrade. The dialer then dials again with TLS.
-	errUnencrypted = errors.New("can encrypt, and has not")
 	// ErrMalformed: a handshake message has the wrong format.
 	ErrMalformed = errors.New("malformed handshake")
 )
 
 // isRoutineRefusal reports whether a connection was refused only because one of the two nodes is
-// starting or stopping, no longer leads, or has been upgraded.
+// starting or stopping, or no longer leads.
 func isRoutineRefusal(err error) bool {
-	for _, known := range []error{ErrNoService, ErrHungUp, errUnencrypted, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
+	for _, known := range []error{ErrNoService, ErrHungUp, net.ErrClosed, syscall.ECONNRESET, syscall.EPIPE} {
 		if errors.Is(err, known) {
 			return true
 		}
@@ -61,7 +58,7 @@ func refusalCodeFor(err error) (code byte, detail string) {
 		err  error
 		code byte
 	}{
-		{errUnencrypted, codeEncrypt}, {ErrVersion, codeVersion}, {ErrNoService, codeNoService}, {ErrWrongNode, codeRefused}, {errLeft, codeRefused},
+		{ErrVersion, codeVersion}, {ErrNoService, codeNoService}, {ErrWrongNode, codeRefused}, {errLeft, codeRefused},
 	} {
 		if errors.Is(err, known.err) {
 			return known.code, ""

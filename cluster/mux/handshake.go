@@ -28,7 +28,7 @@ const (
 	codeCluster // detail: the cluster id of the mux
 	codeNoService
 	codeStale
-	codeEncrypt // sent only to dialers that support TLS
+	_           // not used
 	codeRefused // only inside TLS
 )
 
@@ -72,13 +72,10 @@ func checkMagic(b []byte) error {
 	return nil
 }
 
-// newHello builds a hello. markTLSSupport is true if the dialer supports TLS but is not using it.
-func newHello(self Identity, p Purpose, markTLSSupport bool) hello {
+// newHello builds a hello.
+func newHello(self Identity, p Purpose) hello {
 	h := hello{purpose: p, cluster: self.ClusterID, node: self.NodeID}
 	rand.Read(h.nonce[:]) // never fails: crypto/rand exits the process instead
-	if markTLSSupport {
-		copy(h.nonce[nonceSize-len(tlsSupportMark):], tlsSupportMark)
-	}
 	b := appendMagic(nil)
 	b = append(b, byte(p), byte(len(h.cluster)), byte(len(h.node)))
 	b = append(b, h.cluster...)
@@ -86,9 +83,6 @@ func newHello(self Identity, p Purpose, markTLSSupport bool) hello {
 	h.raw = self.Start.appendTo(append(b, h.nonce[:]...))
 	return h
 }
-
-// supportsTLS reports whether the dialer has marked its nonce to say that it supports TLS.
-func (h *hello) supportsTLS() bool { return bytes.HasSuffix(h.nonce[:], tlsSupportMark) }
 
 // readHello reads one hello and not a byte more. It allocates at most a few hundred bytes,
 // whatever it receives.

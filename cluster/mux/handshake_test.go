@@ -22,7 +22,7 @@ func (c *countReader) Read(b []byte) (int, error) {
 // FuzzHandshake: no input makes a parser panic or take more than the longest
 // message, and what it accepts is what was sent.
 func FuzzHandshake(f *testing.F) {
-	h := newHello(ident("node-1"), Session, false)
+	h := newHello(ident("node-1"), Session)
 	_, wire := newAcceptReply(ident("server"), testKey, h, nil)
 	f.Add(h.raw)
 	f.Add(wire)
@@ -51,7 +51,7 @@ func FuzzHandshake(f *testing.F) {
 
 // TestTranscript: each part of the handshake changes both proofs.
 func TestTranscript(t *testing.T) {
-	h, binding := newHello(ident("n"), Raft, false), bytes.Repeat([]byte{7}, macSize)
+	h, binding := newHello(ident("n"), Raft), bytes.Repeat([]byte{7}, macSize)
 	rp, _ := newAcceptReply(ident("server"), testKey, h, binding)
 	seen := map[[macSize]byte]bool{rp.mac: true, transcriptMAC(testKey, labelDialer, h.raw, rp.raw, binding): true}
 	for _, part := range [][]byte{h.raw, rp.raw, binding} {

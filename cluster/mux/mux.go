@@ -285,12 +285,7 @@ func (m *Mux) acceptHandshake(begun *handshake) (*Conn, error) {
 // true if its key has authenticated it, so that it does not need the token.
 func (m *Mux) checkHello(l handshakeConn, h hello) (byKey bool, err error) {
 	if m.cfg.TLS != nil && l.binding == nil {
-		switch {
-		case h.supportsTLS():
-			return false, fmt.Errorf("%s %w", h.node, errUnencrypted)
-		case m.cfg.TLS.clusterHasKeys():
-			return false, fmt.Errorf("%w: %s does not encrypt", ErrVersion, h.node)
-		}
+		return false, fmt.Errorf("%w: %s does not encrypt", ErrVersion, h.node)
 	}
 	if h.cluster != m.cfg.Self.ClusterID {
 		return false, &ClusterError{Ours: m.cfg.Self.ClusterID, Theirs: h.cluster}

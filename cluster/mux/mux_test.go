@@ -199,14 +199,17 @@ func testOtherPrograms(t *testing.T, crypt *TLS) {
 		want       error
 		text       string
 	}{
-		{"http server", web.Listener.Addr().String(), ErrNotSelfware, `it says "HTTP/1.1`},
-		{"ssh server", talker(t, "SSH-2.0-OpenSSH_9\r\n"), ErrNotSelfware, "SSH-2.0"},
+		{"http server", web.Listener.Addr().String(), ErrNotSelfware, `it says "HTTP/`},
+		{"ssh server", talker(t, "SSH-2.0-OpenSSH_9\r\n"), ErrNotSelfware, "SSH-2"},
 		{"short talker", talker(t, "-ERR\r\n"), ErrNotSelfware, `"-ERR`},
 		{"hangs up", talker(t, ""), ErrHungUp, "closed the connection"},
 		{"newer selfware", talker(t, "selfware/3\nxxxx"), ErrVersion, `ours is 2, theirs is '3'`},
 		{"unknown code", talker(t, "selfware/2\n\xff\x00"), ErrMalformed, "code 255"},
 		{"nobody", free.Addr().String(), syscall.ECONNREFUSED, "refused"},
 	} {
+		if crypt != nil && (tc.want == ErrVersion || tc.want == ErrMalformed) {
+			continue // a node says that inside TLS
+		}
 		t.Run(tc.name, func(t *testing.T) {
 			_, err := (&Dialer{Self: ident("n"), TLS: crypt}).DialPurpose(t.Context(), tc.addr, Raft)
 			if !errors.Is(err, tc.want) || !strings.Contains(err.Error(), tc.text) {
@@ -241,7 +244,7 @@ func TestStrangers(t *testing.T) {
 		pl := newPipeListener()
 		m := startMux(t, Config{Listener: pl, Self: ident("server")})
 		m.Listener(Raft)
-		h := newHello(ident("n"), Raft, false)
+		h := newHello(ident("n"), Raft)
 		for name, proof := range map[string]func(rp reply) []byte{
 			"zeros":     func(reply) []byte { return make([]byte, macSize) },
 			"reflected": func(rp reply) []byte { return rp.mac[:] },

@@ -11,7 +11,6 @@ import (
 	"math/big"
 	"net"
 	"sync"
-	"syscall"
 
 	"github.com/selfware/selfware/internal/network/netconn"
 	"github.com/selfware/selfware/keys"
@@ -22,22 +21,9 @@ const (
 	tlsPurpose = "selfware/2"
 	// bindingLabel names the key material of a TLS connection that is part of the transcript.
 	bindingLabel = "EXPORTER-selfware-cluster-port"
-	// maxPlaintextAddrs limits the size of TLS.plaintextAddrs.
-	maxPlaintextAddrs = 4096
 )
 
-// tlsSupportMark ends the nonce of a dialer that supports TLS but connects without it. TLS 1.3 marks
-// downgrades in the same way (RFC 8446, section 4.1.3). The MACs protect the mark.
-var tlsSupportMark = []byte("can TLS\x01")
-
-var (
-	// errNoTLS: the other side does not speak TLS.
-	errNoTLS = errors.New("the other side does not encrypt")
-	// errMustEncrypt: both sides support TLS, but this side connected without it.
-	errMustEncrypt = errors.New("the other side wants to encrypt")
-)
-
-// TLS encrypts connections if both sides support it, and holds the keys with which nodes authenticate
+// TLS encrypts connections, and holds the keys with which nodes authenticate
 // each other (SetKeys). The zero value is ready for use; then only the token authenticates. The port and
 // the dialer of a node share one TLS, which must not be copied.
 type TLS struct {
@@ -45,31 +31,8 @@ type TLS struct {
 	keys  Keys
 	known Known
 	cfg   *tls.Config // made when it is first needed, and by SetKeys
-	// plaintextAddrs holds the addresses at which a node without TLS support has answered.
-	plaintextAddrs map[string]bool
 	// dialled holds the connections of all dialers that use this TLS.
 	dialled openConns
-}
-
-// usesPlaintext reports whether to dial addr without TLS: the cluster has no keys, and the last node at
-// addr did not support TLS.
-func (t *TLS) usesPlaintext(addr string) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.plaintextAddrs[addr] && len(t.keys.CA) == 0
-}
-
-func (t *TLS) setPlaintext(addr string, plaintext bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !plaintext {
-		delete(t.plaintextAddrs, addr)
-		return
-	}
-	if t.plaintextAddrs == nil || len(t.plaintextAddrs) >= maxPlaintextAddrs {
-		t.plaintextAddrs = make(map[string]bool) // each forgotten address costs one more attempt
-	}
-	t.plaintextAddrs[addr] = true
 }
 
 // config returns the TLS configuration, which is the same for dialing and accepting.
@@ -151,16 +114,16 @@ func (t *TLS) encryptDialed(nc net.Conn) (handshakeConn, error) {
 	}
 	c := tls.Client(nc, cfg)
 	if err := c.Handshake(); err != nil {
-		var other tls.RecordHeaderError
-		if err = eofToHungUp(err); errors.Is(err, ErrHungUp) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.As(err, &other) {
-			err = fmt.Errorf("%w: %w", errNoTLS, err)
+		if other, ok := errors.AsType[tls.RecordHeaderError](err); ok {
+			err = fmt.Errorf("%w: it says %q", ErrNotSelfware, other.RecordHeader)
 		}
-		return handshakeConn{}, err
+		return handshakeConn{}, eofToHungUp(err)
 	}
 	return newEncryptedConn(c)
 }
 
-// encryptAccepted runs the mux's side of TLS, if the dialer speaks it.
+// encryptAccepted runs the mux's side of TLS. A dialer without TLS gets as far as its hello, so that it learns why
+// it is refused.
 func (m *Mux) encryptAccepted(h *handshake) (handshakeConn, error) {
 	if m.cfg.TLS == nil {
 		return handshakeConn{Conn: h.conn}, nil

@@ -2,10 +2,8 @@ package mux
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"sync"
@@ -68,36 +66,28 @@ func (w *wire) has(word string) bool {
 	return bytes.Contains(w.seen.Bytes(), []byte(word))
 }
 
-// TestNothingIsReadable: between two nodes that can encrypt, not even their names are.
+// TestNothingIsReadable: between two nodes that encrypt, not even their names are.
 func TestNothingIsReadable(t *testing.T) {
-	for _, old := range []string{"", "dialer", "port", "both"} {
-		t.Run(fmt.Sprintf("old %q", old), func(t *testing.T) {
-			dials, listens := new(TLS), new(TLS)
-			if old == "dialer" || old == "both" {
-				dials = nil
-			}
-			if old == "port" || old == "both" {
-				listens = nil
-			}
+	for name, newTLS := range map[string]func() *TLS{"TLS": func() *TLS { return new(TLS) }, "clear": func() *TLS { return nil }} {
+		t.Run(name, func(t *testing.T) {
+			dials, listens := newTLS(), newTLS()
 			m := startMux(t, Config{Listener: listenTCP(t), Self: ident("server"), TLS: listens})
 			l := m.Listener(Session)
 			w := newWire(t, l.Addr().String())
 			d := &Dialer{Self: ident("client"), TLS: dials}
-			for range 2 { // the second time the dialer knows what is there
-				near, err := d.DialNode(t.Context(), "server", w.Addr().String(), Session)
-				if err != nil {
-					t.Fatal(err)
-				}
-				far, err := l.Accept()
-				if err != nil {
-					t.Fatal(err)
-				}
-				checkEcho(t, near, far)
-				near.Close()
-				far.Close()
+			near, err := d.DialNode(t.Context(), "server", w.Addr().String(), Session)
+			if err != nil {
+				t.Fatal(err)
 			}
+			far, err := l.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkEcho(t, near, far)
+			near.Close()
+			far.Close()
 			for _, word := range []string{"client", "server", "hello"} {
-				if got, want := w.has(word), old != ""; got != want {
+				if got, want := w.has(word), dials == nil; got != want {
 					t.Errorf("%q is readable: %v, want %v", word, got, want)
 				}
 			}
@@ -111,7 +101,7 @@ func TestNoWayBackToClear(t *testing.T) {
 	w := newWire(t, m.Listener(Session).Addr().String())
 	w.noTLS = true
 	d := &Dialer{Self: ident("client"), TLS: new(TLS)}
-	if _, err := d.DialPurpose(t.Context(), w.Addr().String(), Session); !errors.Is(err, errNoTLS) {
+	if _, err := d.DialPurpose(t.Context(), w.Addr().String(), Session); !errors.Is(err, ErrHungUp) {
 		t.Errorf("got %v", err)
 	}
 	if got := m.Stats(); got.Accepted != 0 {
@@ -150,57 +140,17 @@ func TestSomebodyInTheMiddle(t *testing.T) {
 	}
 }
 
-// TestNodeIsUpgraded: a dialer that has met an old node at an address encrypts as soon as a new one
-// is there, and the other way round.
-func TestNodeIsUpgraded(t *testing.T) {
-	old := startMux(t, Config{Listener: listenTCP(t), Self: ident("server")}).Listener(Raft)
-	upgraded := startMux(t, Config{Listener: listenTCP(t), Self: ident("server"), TLS: new(TLS)}).Listener(Raft)
-	at := old
-	d := &Dialer{Self: ident("client"), TLS: new(TLS), Dial: func(ctx context.Context, _ string) (net.Conn, error) {
-		return dialTCP(ctx, at.Addr().String())
-	}}
-	for _, l := range []net.Listener{old, upgraded, upgraded, old} {
-		at = l
-		c, err := d.DialPurpose(t.Context(), "x", Raft)
-		if err != nil {
-			t.Fatal(err)
+// TestOnlyOneSideEncrypts: there is no connection, even in a cluster without keys.
+func TestOnlyOneSideEncrypts(t *testing.T) {
+	for _, tt := range []struct {
+		dials, listens *TLS
+		want           error
+	}{{new(TLS), nil, ErrHungUp}, {nil, new(TLS), ErrVersion}} {
+		m := startMux(t, Config{Listener: listenTCP(t), Self: ident("server"), TLS: tt.listens})
+		d := &Dialer{Self: ident("client"), TLS: tt.dials}
+		if _, err := d.DialPurpose(t.Context(), m.Listener(Raft).Addr().String(), Raft); !errors.Is(err, tt.want) {
+			t.Errorf("got %v, want %v", err, tt.want)
 		}
-		defer c.Close()
-		if _, ok := c.(*Conn).Conn.(*tls.Conn); ok != (l == upgraded) {
-			t.Errorf("encrypted: %v", ok)
-		}
-	}
-}
-
-// TestBeforeCertificates: a version that encrypts and shows no certificate, nor asks for one, goes on.
-func TestBeforeCertificates(t *testing.T) {
-	for _, old := range []string{"dialer", "port"} {
-		dials, listens := new(TLS), new(TLS)
-		before := made(newTLSConfig(Keys{}))
-		before.ClientAuth = tls.NoClientCert
-		if old == "dialer" {
-			before.Certificates, dials.cfg = nil, before
-		} else {
-			listens.cfg = before
-		}
-		m := startMux(t, Config{Listener: listenTCP(t), Self: ident("server"), TLS: listens})
-		near := made((&Dialer{Self: ident("client"), TLS: dials}).DialPurpose(t.Context(), m.Listener(Raft).Addr().String(), Raft))
-		far := made(m.Listener(Raft).Accept())
-		if c := far.(*Conn); c.Key() != nil || !c.ByToken() {
-			t.Errorf("old %s: %d bytes of key", old, len(c.Key()))
-		}
-		checkEcho(t, near, far)
-	}
-}
-
-// TestClearAddressesAreBounded: what was learned about addresses does not grow for ever.
-func TestClearAddressesAreBounded(t *testing.T) {
-	crypt := new(TLS)
-	for i := range 3 * maxPlaintextAddrs {
-		crypt.setPlaintext(fmt.Sprint(i), true)
-	}
-	if n := len(crypt.plaintextAddrs); n > maxPlaintextAddrs || !crypt.usesPlaintext(fmt.Sprint(3*maxPlaintextAddrs-1)) {
-		t.Errorf("%d addresses", n)
 	}
 }
 

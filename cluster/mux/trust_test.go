@@ -198,23 +198,6 @@ func TestWhoAnswers(t *testing.T) {
 	}
 }
 
-// TestWithKeysNothingIsInClear: once a cluster has keys, a node sends nothing in clear, even to an address
-// where one was that could not encrypt, or if somebody swallows the begin of TLS.
-func TestWithKeysNothingIsInClear(t *testing.T) {
-	k := newKeyed(t, "a", "server")
-	old := startMux(t, Config{Listener: listenTCP(t), Self: ident("server")}).Listener(Raft)
-	at, crypt := old.Addr().String(), new(TLS)
-	d := &Dialer{Self: ident("a"), TLS: crypt, Dial: func(ctx context.Context, _ string) (net.Conn, error) { return dialTCP(ctx, at) }}
-	made(d.DialPurpose(t.Context(), "x", Raft)).Close() // before it has keys
-	w := newWire(t, at)
-	w.noTLS = true
-	at = w.Addr().String()
-	k.set(crypt, Keys{Node: k.state["a"].key, CA: [][]byte{k.ca.Certificate()}})
-	if _, err := d.DialPurpose(t.Context(), "x", Raft); !errors.Is(err, errNoTLS) || w.has("selfware") {
-		t.Errorf("got %v", err)
-	}
-}
-
 // TestNoTickets: no connection rests on what was decided for an earlier one.
 func TestNoTickets(t *testing.T) {
 	k := newKeyed(t, "server", "a")
@@ -223,7 +206,7 @@ func TestNoTickets(t *testing.T) {
 	cfg.ClientSessionCache, cfg.ServerName = tls.NewLRUClientSessionCache(1), "server"
 	for range 2 {
 		c := made(tls.Dial("tcp", addr, cfg))
-		c.Write(newHello(ident("a"), Join, false).raw)
+		c.Write(newHello(ident("a"), Join).raw)
 		if _, err := readReply(c); err != nil { // a ticket would have come before
 			t.Fatal(err)
 		}
