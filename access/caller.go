@@ -36,8 +36,6 @@ type Rights struct {
 	Name string `json:"name,omitempty"`
 	// Granted is true if the rights come from a grant, which can expire or be revoked.
 	Granted bool `json:"granted,omitempty"`
-	// Open is true if the API is open, so that everybody has these rights.
-	Open bool `json:"-"`
 }
 
 // Errors that Of returns for a credential.
@@ -46,8 +44,8 @@ var (
 	ErrClear   = errors.New("the credential was sent without encryption")
 )
 
-// Of returns the rights of a caller at the cluster time now, for an API that is not open. If the caller
-// sends a credential, only the credential counts, even if it gives fewer rights than the caller would
+// Of returns the rights of a caller at the cluster time now. If the caller sends a credential,
+// only the credential counts, even if it gives fewer rights than the caller would
 // have without it. When Of returns ErrClear, Rights.Name names the holder of the credential.
 func Of(grants []Grant, c Caller, now time.Duration) (Rights, error) {
 	found := func(is func(*Grant) bool) *Grant {

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/netip"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -78,7 +76,7 @@ func isForwarded(r *http.Request) bool {
 // grant. If wait is true and there is no leader, it waits for one.
 func (s *Server) rightsOnArrival(r *http.Request, need routeRule, wait bool) (access.Rights, error) {
 	ctx, c := r.Context(), callerOf(r.Context())
-	lacksGrants := (s.cfg.Worker || s.cfg.HasKeys()) && !s.hasReplica() // the API may be closed, and this node has no copy of the grants
+	lacksGrants := !s.hasReplica()
 	answeredHere := need.kind == local || need.kind == tunnel
 	switch {
 	case isLocalRoot(c):
@@ -100,14 +98,11 @@ func (s *Server) rightsOnArrival(r *http.Request, need routeRule, wait bool) (ac
 
 // locallyKnownRights returns the rights of a caller as far as this node knows them without asking the leader.
 func (s *Server) locallyKnownRights(ctx context.Context, lacksGrants bool) (access.Rights, error) {
-	if !lacksGrants {
-		rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine())
-		replicaBehind := rights.Open && s.cfg.HasKeys() && !s.cfg.Cluster.Leads() // as just after a start
-		if !replicaBehind {
-			return rights, err
-		}
+	if lacksGrants {
+		return access.Of(nil, callerOf(ctx), 0)
 	}
-	return access.Of(nil, callerOf(ctx), 0)
+	rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine())
+	return rights, err
 }
 
 // waitForRights asks the leader for the rights of a caller. If wait is true, it retries for up to
@@ -221,55 +216,4 @@ func (f *failureLimiter) allowFailure(from netip.Addr, now time.Time) bool {
 	}
 	f.clearsAt[who] = at.Add(failureInterval)
 	return true
-}
-
-// maxUnauthenticatedClients is how many addresses an unauthenticatedClients list holds. When the list is
-// full, the least recently seen address is dropped.
-const maxUnauthenticatedClients = 64
-
-// unauthenticatedClients lists the other machines whose requests would need a credential if the API were
-// closed. It shows an operator which clients would break if they closed the API.
-type unauthenticatedClients struct {
-	mu   sync.Mutex
-	seen map[netip.Addr]apitype.Stranger
-}
-
-// recordRequest records the caller of a request, unless a closed API would also admit that caller.
-func (s *unauthenticatedClients) recordRequest(r *http.Request, c access.Caller) {
-	if c.Root || c.Account != "" || !c.Address.IsValid() {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.seen == nil {
-		s.seen = make(map[netip.Addr]apitype.Stranger)
-	}
-	one := s.seen[c.Address]
-	one.From, one.Last = c.Address.String(), time.Now()
-	if r.Method != http.MethodGet {
-		one.Changed = r.Method + " " + r.URL.Path
-	}
-	if _, known := s.seen[c.Address]; !known && len(s.seen) >= maxUnauthenticatedClients {
-		delete(s.seen, addressOfStranger(s.sortedByLastSeen()[0]))
-	}
-	s.seen[c.Address] = one
-}
-
-// sortedByLastSeen returns the clients, least recently seen first. The caller holds s.mu.
-func (s *unauthenticatedClients) sortedByLastSeen() []apitype.Stranger {
-	all := make([]apitype.Stranger, 0, len(s.seen))
-	all = slices.AppendSeq(all, maps.Values(s.seen))
-	slices.SortFunc(all, func(a, b apitype.Stranger) int { return cmp.Or(a.Last.Compare(b.Last), cmp.Compare(a.From, b.From)) })
-	return all
-}
-
-func (s *unauthenticatedClients) snapshot() []apitype.Stranger {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.sortedByLastSeen()
-}
-
-func addressOfStranger(s apitype.Stranger) netip.Addr {
-	a, _ := netip.ParseAddr(s.From)
-	return a
 }

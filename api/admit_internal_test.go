@@ -1,14 +1,9 @@
 package api
 
 import (
-	"fmt"
-	"net/http/httptest"
 	"net/netip"
 	"testing"
-	"testing/synctest"
 	"time"
-
-	"github.com/selfware/selfware/access"
 )
 
 // TestFailuresAreForgotten: ten at once, then one in a second; and a network of IPv6 counts as one address.
@@ -57,35 +52,4 @@ func TestAddressesOfFailuresAreBounded(t *testing.T) {
 	if later := now.Add(time.Hour); !f.allowFailure(addr, later) || len(f.clearsAt) != 1 {
 		t.Errorf("%d remembered an hour later", len(f.clearsAt))
 	}
-}
-
-// TestStrangers: whoever would be turned away by a closed API is remembered, up to a limit, with what it
-// changed last.
-func TestStrangers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var s unauthenticatedClients
-		read, write := httptest.NewRequest("GET", "/v1/status", nil), httptest.NewRequest("PUT", "/v1/trees/shop", nil)
-		from := func(i int) access.Caller {
-			return access.Caller{Address: netip.MustParseAddr(fmt.Sprint("10.0.0.", i))}
-		}
-		s.recordRequest(read, access.Caller{Address: from(1).Address, Root: true})
-		s.recordRequest(read, access.Caller{Address: from(1).Address, Account: "ann"})
-		if len(s.snapshot()) != 0 {
-			t.Errorf("accounts of this machine are strangers: %+v", s.snapshot())
-		}
-		for i := range maxUnauthenticatedClients {
-			s.recordRequest(write, from(i))
-			time.Sleep(time.Second)
-		}
-		s.recordRequest(read, from(0))
-		time.Sleep(time.Second)
-		s.recordRequest(read, from(maxUnauthenticatedClients))
-		all := s.snapshot()
-		if len(all) != maxUnauthenticatedClients || all[0].From != "10.0.0.2" {
-			t.Errorf("%d are remembered, first %+v", len(all), all[0])
-		}
-		if last := all[len(all)-2]; last.From != "10.0.0.0" || last.Changed != "PUT /v1/trees/shop" {
-			t.Errorf("%+v", last)
-		}
-	})
 }

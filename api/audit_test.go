@@ -74,7 +74,6 @@ func newAuditWorld(t *testing.T) *auditWorld {
 	return a
 }
 
-func (a *auditWorld) Secure(context.Context) error                       { return nil }
 func (a *auditWorld) Unlock(context.Context, string) error               { return nil }
 func (a *auditWorld) NotifyURL(*fsm.Machine, fsm.Sealed) (string, error) { return "", nil }
 
@@ -204,7 +203,6 @@ func changeCluster(a *auditWorld) {
 	a.check("grant", "ann", `{"role":"view"}`)
 	a.check("ungrant", "ann", "")
 	a.check("worker-token", "", "{}")
-	a.check("secure", "?keep-api-open=true", "")
 	a.check("unlock", "", `{"code":"x"}`)
 	a.check("set-network", "", `{"range":"10.8.0.0/16"}`)
 	a.check("set-network-firewall", "", `{"docker_user":true}`)

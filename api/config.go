@@ -143,8 +143,7 @@ type Config struct {
 	// identifies the cluster. If it is nil or returns nil, TLS clients are refused. Clients without TLS
 	// use the same port.
 	Certificate func() *tls.Certificate
-	// HasKeys reports whether this node has the keys of its cluster, in which case the API may be
-	// closed. Nil means false.
+	// HasKeys reports whether this node has the keys of its cluster. Nil means false.
 	HasKeys func() bool
 	// HoldFor is how long a request waits for a leader; 0 is 10 s.
 	HoldFor time.Duration

@@ -21,7 +21,7 @@ func (p *pipes) send(t *testing.T, text string) net.Conn {
 	t.Helper()
 	client, server := net.Pipe()
 	t.Cleanup(func() { client.Close() })
-	p.conns <- server
+	p.conns <- asRoot(t, server)
 	if text != "" {
 		must(io.WriteString(client, text))(t)
 	}

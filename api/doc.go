@@ -38,13 +38,12 @@
 // port, where the other end has proven to be a node, and are removed elsewhere. On the public
 // port, checks of Host and Origin keep other web sites out (guard.go).
 //
-// Each route names the role that its caller must have. If the cluster's API is closed, each node checks
-// the caller before it reserves anything for a request (admit.go). The node that answers decides from
-// the replicated state (rights.go), and restricts a caller with rights for one tree to that tree
-// (scope.go, internal/treefile/fields). A forwarding node passes on the identity of the caller (caller.go), never
+// Each route names the role that its caller must have. Each node checks the caller before it reserves
+// anything for a request (admit.go). The node that answers decides from the replicated state
+// (rights.go), and restricts a caller with rights for one tree to that tree (scope.go,
+// internal/treefile/fields). A forwarding node passes on the identity of the caller (caller.go), never
 // rights of its own. Streams end when the rights of their caller change. A voter whose replica may be
-// out of date refuses remote callers (rights.go). If the API is open, as in clusters that an early
-// version created, anyone who can reach the port may do everything.
+// out of date refuses remote callers (rights.go).
 //
 // # Faults
 //

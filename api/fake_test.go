@@ -27,6 +27,8 @@ import (
 type world struct {
 	t     *testing.T
 	nodes []*member
+	// isWebRemote makes requests to member.web come from another machine. Otherwise they come from root.
+	isWebRemote atomic.Bool
 
 	mu     sync.Mutex
 	index  uint64
@@ -106,7 +108,12 @@ func (w *world) join(i int, opts []option) {
 	if m.server, err = api.New(cfg); err != nil {
 		t.Fatal(err)
 	}
-	m.web = httptest.NewServer(m.server.Handler())
+	m.web = httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		if !w.isWebRemote.Load() {
+			r = api.AsLocalRoot(r)
+		}
+		m.server.Handler().ServeHTTP(out, r)
+	}))
 	t.Cleanup(m.web.Close)
 	ctx, cancel := context.WithCancel(context.Background())
 	over := make(chan error, 1)

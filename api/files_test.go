@@ -345,6 +345,7 @@ func TestMalformedUploads(t *testing.T) {
 	t.Parallel()
 	w := newFilesWorld(t, 2)
 	w.mustApply(shippedShop)
+	admin := w.grant(access.Grant{Name: "admin", Role: access.Admin})
 	ask, digest, other := w.nodes[1].tls(t), w.digest(), "sha256:"+strings.Repeat("a", 64)
 	manifest := string(must(must(upload.Remote{Client: w.client(), Tree: "shop"}.Manifest(t.Context(), digest))(t).Encode())(t))
 	for _, c := range []struct {
@@ -366,7 +367,7 @@ func TestMalformedUploads(t *testing.T) {
 		{"POST", "..%2Fx/files/stage", `{"digests":["` + digest + `"]}`, 400},
 		{"POST", "other/files/stage", fmt.Sprintf(`{"file":%q}`, shippedShop), 400},
 	} {
-		if code, body := ask(c.method, "/v1/trees/"+c.path, c.body); code != c.want {
+		if code, body := ask(c.method, "/v1/trees/"+c.path, c.body, admin); code != c.want {
 			t.Errorf("%s %s: %d %s", c.method, c.path, code, body)
 		}
 	}

@@ -13,8 +13,6 @@ import (
 
 // Keys changes the keys of the cluster; *cluster.Node implements it.
 type Keys interface {
-	// Secure creates the first keys in a cluster that an earlier version created.
-	Secure(ctx context.Context) error
 	// Rotate replaces all keys.
 	Rotate(ctx context.Context, by string) error
 	// SetRecovery stores the public half of a recovery code. The holder of the code can then decrypt the
@@ -37,25 +35,18 @@ func (s *Server) changeKeys(message string, change func(Keys) error) (*answer[ap
 	return s.doneAnswer(message), nil
 }
 
-// checkFirstKeys returns an error while a new cluster, which is closed from its start, is still creating its
-// keys. The error makes serveWithRetries try the request again.
+// checkFirstKeys returns an error while the cluster is still creating its keys. The error makes
+// serveWithRetries try the request again.
 func (s *Server) checkFirstKeys() error {
 	var pending bool
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { pending = v.Access().Closed && len(v.Keys().CA) == 0 })
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { pending = len(v.Keys().CA) == 0 })
 	if pending && s.cfg.Keys != nil {
-		return noLeaderProblem("the cluster is new and is still creating its keys")
+		return noLeaderProblem("the cluster is still creating its keys, which waits until each node has connected or is lost")
 	}
 	return nil
 }
 
-type secureInput struct {
-	Written
-	KeepOpen bool `query:"keep-api-open" doc:"Keep accepting requests without a credential from other machines"`
-}
-
 func (s *Server) addKeyRoutes() {
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "secure", "/v1/secure", "cluster",
-		"Create keys for a cluster from an earlier version, and require a credential from other machines"), s.secureCluster)
 	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "rotate", "/v1/rotate", "cluster",
 		"Replace all keys of the cluster, including the join token"), s.rotateKeys)
 	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "set-recovery", "/v1/recovery", "cluster",
@@ -72,19 +63,6 @@ type recoveryInput struct {
 func (s *Server) setRecovery(ctx context.Context, in *recoveryInput) (*answer[apitype.Done], error) {
 	return s.changeKeys("this recovery code decrypts the secrets in all backups made from now on; earlier codes do not",
 		func(k Keys) error { return k.SetRecovery(ctx, in.Body.Public, in.recordedAuthor(ctx)) })
-}
-
-func (s *Server) secureCluster(ctx context.Context, in *secureInput) (*answer[apitype.Done], error) {
-	done, err := s.changeKeys("the nodes have keys now; anyone who can reach the API may still do everything", func(k Keys) error { return k.Secure(ctx) })
-	if err != nil {
-		return nil, err
-	}
-	if in.KeepOpen {
-		s.recordAction(ctx, in.Written, audit.Secure, "")
-		return done, nil
-	}
-	return s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}},
-		"the cluster is closed: requests from other machines need a credential, which `selfware-node access add NAME` gives")
 }
 
 func (s *Server) rotateKeys(ctx context.Context, in *Written) (*answer[apitype.Done], error) {

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/metrics"
 )
@@ -74,20 +76,24 @@ func TestRequestsAreBounded(t *testing.T) {
 
 // TestRootGetsIn, however many requests come from elsewhere.
 func TestRootGetsIn(t *testing.T) {
-	m := newWorld(t, 1).nodes[0]
+	w := closedWorld(t, 1)
+	w.grant(access.Grant{Name: "ann", Role: access.Admin})
+	m := w.nodes[0]
 	done := make(chan struct{})
 	defer close(done)
 	var waiting atomic.Int32
 	m.before = func(context.Context) error { waiting.Add(1); <-done; return nil }
-	elsewhere := m.web.Listener.Addr().String()
+	ann := bearer("ann")
 	for range 512 {
-		rawRequest(t, elsewhere, "DELETE /v1/trees/t HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n")
+		r := httptest.NewRequest("DELETE", "https://127.0.0.1/v1/trees/t", nil)
+		ann(r)
+		go m.server.Handler().ServeHTTP(httptest.NewRecorder(), r)
 	}
-	until(t, "512 requests wait", func() bool { return waiting.Load() == 512 })
+	until(t, "512 requests wait", func() bool { return waiting.Load() >= 512 })
+	if code := askOverTLS(t.Context(), m.server, "/v1/status", ann); code != http.StatusServiceUnavailable {
+		t.Errorf("the 513th got %d", code)
+	}
 	ask := "GET /v1/status HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
-	if line := answered(rawRequest(t, elsewhere, ask), 20*time.Second); !strings.Contains(line, "503") {
-		t.Errorf("the 513th got %q", line)
-	}
 	if line := answered(rawRequest(t, m.addr, ask), 20*time.Second); !strings.Contains(line, "200") {
 		t.Errorf("root got %q", line)
 	}

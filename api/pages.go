@@ -59,7 +59,8 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 // command line.
 func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) {
 	// A caller without rights gets the anonymous share, and then a page that says how to log in.
-	rights, err := s.rightsOnArrival(r, routeRule{kind: local, role: access.View}, false)
+	need := routeRule{kind: local, role: access.View}
+	rights, err := s.rightsOnArrival(r, need, false)
 	sh, k := s.shareFor(r, from, rights, err), local
 	if r.URL.Path == web.LivePath {
 		k = follow
@@ -79,6 +80,8 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 			web.Refuse(w, r, s.moreRightsPage(r, rights))
 		case s.hasReplica():
 			s.servePageLocally(w, r)
+		case rights.Role < need.role:
+			web.Refuse(w, r, loginRequiredPage(r, s.checkRights(r, need, rights, err)))
 		default:
 			s.forwardPageToLeader(w, j)
 		}
@@ -96,9 +99,6 @@ func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
 		now, err := s.callerRights(r, local)
 		return err == nil && now == rights && s.hasReplica()
 	}}
-	if c := callerOf(r.Context()); rights.Open && (c.Passed || !c.Root && c.Account == "") {
-		who.LooksOnly = "This cluster has no logins, so the dashboard is read-only from other machines. To turn logins on: selfware-node secure"
-	}
 	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), claimedNameKey{}, r.Header.Get(apitype.HeaderBy))), who)
 }
 

@@ -88,13 +88,12 @@ func TestPagesHaveTheRightsOfTheAPI(t *testing.T) {
 	wantPage(t, get(t, "GET", m.web.URL+"/ui/live?page=/ui/", ""), 401, "dashboard")
 }
 
-func TestPagesOfAnOpenClusterActOnlyFromItsMachine(t *testing.T) {
+func TestPagesActOnlyOnRequestsOfTheirOwn(t *testing.T) {
 	w := shopWorld(t, 1)
 	m, before := w.nodes[0], w.lastIndex()
 	stop, here := m.confirmed(t, "stop?target=shop"), "http://"+m.addr+"/ui/do/stop"
-	wantPage(t, get(t, "GET", m.web.URL+"/ui/t/shop", ""), 200, "read-only from other machines")
-	wantPage(t, get(t, "POST", m.web.URL+"/ui/do/stop", stop, asForm), 403, "read-only from other machines")
-	for _, h := range [][2]string{{"X-Forwarded-For", "10.0.0.9"}, {"Origin", "http://other.example"}, {"Origin", "null"}, {"Sec-Fetch-Site", "same-site"}} {
+	wantPage(t, get(t, "POST", here, stop, asForm, header("X-Forwarded-For", "10.0.0.9")), 401, "requires a login")
+	for _, h := range [][2]string{{"Origin", "http://other.example"}, {"Origin", "null"}, {"Sec-Fetch-Site", "same-site"}} {
 		wantPage(t, get(t, "POST", here, stop, asForm, header(h[0], h[1])), 403, "")
 	}
 	if wantPage(t, get(t, "GET", here+"?"+stop, ""), 200, "Stop shop"); w.lastIndex() != before {

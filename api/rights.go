@@ -24,10 +24,9 @@ import (
 
 // authState is the part of Server that checks callers.
 type authState struct {
-	recency         replicaRecency
-	failures        failureLimiter
-	unauthenticated unauthenticatedClients
-	usedGrants      chan string // names of grants whose use is still to be recorded
+	recency    replicaRecency
+	failures   failureLimiter
+	usedGrants chan string // names of grants whose use is still to be recorded
 }
 
 // requestInfo is what a handler knows about its request besides the input.
@@ -52,9 +51,6 @@ func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Right
 		return access.Rights{}, nil
 	}
 	rights, err := s.callerRights(r, need.kind)
-	if rights.Open {
-		s.auth.unauthenticated.recordRequest(r, callerOf(r.Context()))
-	}
 	return rights, s.checkRights(r, need, rights, err)
 }
 
@@ -90,11 +86,11 @@ func (s *Server) callerRights(r *http.Request, k requestKind) (rights access.Rig
 		k = local
 	}
 	switch {
-	case k == local && s.cfg.HasKeys() && !s.hasReplica():
+	case k == local && !s.hasReplica():
 		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
 			return access.Of(nil, c, 0)
 		}
-		return s.rightsFromLeader(r.Context()) // an empty or old copy would let anybody in
+		return s.rightsFromLeader(r.Context())
 	case k == local || acceptsStale(r, k):
 		return s.rightsFromReplica(r.Context())
 	case s.cfg.Cluster.Leads():
@@ -107,7 +103,7 @@ func (s *Server) callerRights(r *http.Request, k requestKind) (rights access.Rig
 // another node.
 func parseRightsHeader(header string) (rights access.Rights) {
 	if json.Unmarshal([]byte(header), &rights) != nil {
-		rights.Role = access.Admin // the API is open
+		rights.Role = access.Admin // a node asks on its own behalf
 	}
 	return rights
 }
@@ -126,14 +122,11 @@ func (s *Server) rightsFromState(ctx context.Context, m *fsm.Machine) (access.Ri
 }
 
 // lookUpRights returns the rights that a state gives to a caller, and whether the use of its grant
-// should be recorded now. The caller's identity matters only if the API is closed.
+// should be recorded now.
 func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights access.Rights, noteUse bool, err error) {
 	var a fsm.Access
 	var now time.Duration
 	m.View(func(v fsm.View) { a, now = *v.Access(), v.Clock() })
-	if !a.Closed {
-		return access.Rights{Role: access.Admin, Open: true}, false, nil
-	}
 	now = max(now, s.cfg.Now())
 	rights, err = access.Of(a.Grants, callerOf(ctx), now)
 	return rights, rights.Granted && shouldRecordGrantUse(a.Grants, rights.Name, now), err
@@ -242,12 +235,16 @@ func (s *Server) rightsFromLeader(ctx context.Context) (access.Rights, error) {
 	}
 	rights, _, err := s.askLeaderForRights(ctx)
 	switch c := callerOf(ctx); {
-	case err != nil, rights.Role != access.None, c.Credential == nil:
+	case err != nil, rights.Granted:
 		return rights, err
+	case c.Credential == nil:
+		own, _ := access.Of(nil, c, 0)
+		rights.Role = min(rights.Role, own.Role) // a leader of version 0.8 may admit everybody
+		return rights, nil
 	case c.Clear:
-		return rights, access.ErrClear
+		return access.Rights{}, access.ErrClear
 	}
-	return rights, access.ErrUnknown
+	return access.Rights{}, access.ErrUnknown
 }
 
 var errLeaderBusy = fmt.Errorf("cannot ask the leader for your rights: %w", cluster.ErrBusy)
@@ -349,15 +346,16 @@ func isRemote(c access.Caller) bool {
 // rightsFromReplica returns the rights that this node's replica gives to a caller. Remote callers get none
 // from a replica that may be out of date.
 func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
+	var isReplaying bool // a node with keys has been in a closed cluster, so its replica still lacks the grants
 	judge := func() (access.Rights, error) {
-		return s.rightsFromState(ctx, s.machineFor(s.stateWithoutLeader(Asked{Stale: true})))
+		m := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
+		m.View(func(v fsm.View) { isReplaying = !v.Access().Closed && s.cfg.HasKeys() })
+		return s.rightsFromState(ctx, m)
 	}
 	rights, err := judge()
 	c := callerOf(ctx)
-	// A node with keys sees an open API only until it has replayed its log.
-	replaying := rights.Open && s.cfg.HasKeys() && !isLocalRoot(c)
 	switch {
-	case err != nil, !replaying && !(rights.Granted && isRemote(c)):
+	case isLocalRoot(c), !isReplaying && !(rights.Granted && isRemote(c)):
 		return rights, err
 	case s.replicaIsRecent(ctx):
 		return judge() // the replica may have caught up meanwhile

@@ -34,6 +34,7 @@ func closedWorld(t *testing.T, n int, opts ...option) *world {
 	w := shopWorld(t, n, opts...)
 	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
+	w.isWebRemote.Store(true)
 	return w
 }
 
@@ -458,6 +459,26 @@ func TestAnEmptyReplicaDoesNotOpenTheAPI(t *testing.T) {
 	for path, want := range map[string]int{"/v1/trees/shop/spec?stale=true": http.StatusServiceUnavailable, "/v1/trees/shop/spec": http.StatusUnauthorized} {
 		if code := askOverTLS(t.Context(), w.nodes[1].server, path, func(*http.Request) {}); code != want {
 			t.Errorf("%s: %d, want %d", path, code, want)
+		}
+	}
+}
+
+// TestStateOfAnOpenClusterAdmitsNobody: the state of version 0.1 does not say that the API is closed. Another machine needs a
+// credential all the same, with or without a leader, and root on the node does not.
+func TestStateOfAnOpenClusterAdmitsNobody(t *testing.T) {
+	w := shopWorld(t, 2)
+	for _, isBlind := range []bool{false, true} {
+		w.nodes[1].set(func() { w.nodes[1].blind = isBlind })
+		for _, m := range w.nodes {
+			for _, path := range []string{"/v1/trees/shop/spec?stale=true", "/metrics/cluster", "/ui/"} {
+				if code := askOverTLS(t.Context(), m.server, path, func(*http.Request) {}); code != http.StatusUnauthorized {
+					t.Errorf("%s, without a leader: %t: %s got %d", m.self.Name, isBlind, path, code)
+				}
+			}
+			res := get(t, "GET", "http://"+m.addr+"/v1/trees/shop/spec?stale=true", "")
+			if body := read(t, res); res.StatusCode != http.StatusOK {
+				t.Errorf("root on %s got %s %s", m.self.Name, res.Status, body)
+			}
 		}
 	}
 }

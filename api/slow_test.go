@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,6 +43,22 @@ func (p *pipes) Close() error {
 }
 
 func (p *pipes) Addr() net.Addr { return &net.UnixAddr{Name: "pipe", Net: "unix"} }
+
+// rootPipe is a pipe whose client counts as root, because it shows the credentials of a unix socket of this process.
+type rootPipe struct {
+	net.Conn
+	socket *os.File
+}
+
+func asRoot(t *testing.T, pipe net.Conn) net.Conn {
+	fds := must(syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0))(t)
+	socket := os.NewFile(uintptr(fds[0]), "socket")
+	t.Cleanup(func() { socket.Close(); syscall.Close(fds[1]) })
+	return rootPipe{pipe, socket}
+}
+
+func (c rootPipe) LocalAddr() net.Addr                   { return &net.UnixAddr{Net: "unix"} }
+func (c rootPipe) SyscallConn() (syscall.RawConn, error) { return c.socket.SyscallConn() }
 
 // inBubble runs a one-node world in simulated time.
 func inBubble(t *testing.T, test func(t *testing.T, w *world, p *pipes), opts ...option) {
@@ -76,7 +93,7 @@ func inBubble(t *testing.T, test func(t *testing.T, w *world, p *pipes), opts ..
 func (p *pipes) ask(t *testing.T, path string) (net.Conn, *bufio.Reader) {
 	t.Helper()
 	here, forward := net.Pipe()
-	p.conns <- forward
+	p.conns <- asRoot(t, forward)
 	if _, err := fmt.Fprintf(here, "GET %s HTTP/1.1\r\nHost: localhost\r\n\r\n", path); err != nil {
 		t.Fatal(err)
 	}

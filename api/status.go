@@ -122,7 +122,7 @@ func (p *stateReader) clusterStatus() apitype.Status {
 	st := apitype.Status{
 		Cluster: apitype.ClusterStatus{
 			ID: p.v.ClusterID(), Leader: p.names.nameOf(p.leader), Term: p.term, Index: p.v.Index(), Generation: p.v.Generation(),
-			Checksum: p.checksum, Paced: decide.Paced(p.v), Level: p.v.Level(), Upgrade: p.upgrade, Undecided: p.halted, Open: !p.v.Access().Closed,
+			Checksum: p.checksum, Paced: decide.Paced(p.v), Level: p.v.Level(), Upgrade: p.upgrade, Undecided: p.halted,
 			Lock: p.lockState(),
 		},
 		Nodes: p.nodeStatuses(), Trees: p.treeStatuses(),

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
@@ -120,6 +121,8 @@ func (r *staticReplica) applyCommand(cmd fsm.Command) {
 func (r *staticReplica) populateState(crashes int) {
 	r.applyCommand(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "bench"}})
 	r.applyCommand(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: r.self}})
+	scraper := access.Grant{Name: "scraper", Role: access.View, From: "127.0.0.1"}
+	r.applyCommand(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &scraper}})
 	for i := range scrapeTrees {
 		text, _ := buildTreeFile(fmt.Sprint("service", i), []string{"true"}, scrapeChildren, "")
 		s, err := spec.Parse("tree.yaml", []byte(text))

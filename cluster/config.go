@@ -60,7 +60,7 @@ type Config struct {
 	Listener net.Listener
 	// Dial opens plain connections to the cluster ports of other nodes. Nil means TCP.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
-	// TLS encrypts connections with nodes that support it. Nil means no encryption.
+	// TLS encrypts the connections between nodes. Nil means no encryption.
 	TLS    *mux.TLS
 	Gossip Gossip
 
@@ -85,7 +85,7 @@ type Config struct {
 	Applied func(index, term uint64, data []byte)
 
 	// Level is the newest level of the replicated state that this node claims to support. Nil means
-	// fsm.MaxLevel. Only simulations set it, to a lower value.
+	// fsm.MaxLevel. Only simulations set it, to the level of the previous release.
 	Level *int
 	// RaiseAfter is how long all nodes must have supported a higher level before the leader raises the
 	// level automatically; 0 means an hour. Only simulations set it, to a low value.
@@ -93,6 +93,10 @@ type Config struct {
 	// Hold asks the leader to keep the level below this value until FinishUpgrade is called. 0 means no
 	// hold.
 	Hold int
+
+	// CheckVersions returns an error if a node that is too old for this version answers at one of these
+	// API addresses. It may be nil.
+	CheckVersions func(ctx context.Context, apiAddrs []string) error
 
 	// Clock returns the time since the machine booted, including suspension. Cluster time and
 	// leases are measured with it. Nil means CLOCK_BOOTTIME.

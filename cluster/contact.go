@@ -126,7 +126,7 @@ func (l *leader) onNodeMessage(c *contact, m sessionEvent) {
 		c.lastPong = c.lastSeen
 	}
 	l.sessionInfos.Store(id, c.sessionInfo(m.up))
-	if m.up.Stops && l.n.level() > 0 { // before its events, which say how its children have exited
+	if m.up.Stops { // before its events, which say how its children have exited
 		self := m.s.hello.Node
 		l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeNodeStops, Node: &fsm.NodeRef{ID: self.ID, Boot: self.Boot}}})
 	}
@@ -215,8 +215,8 @@ func (l *leader) onHello(id string, m sessionEvent) {
 	}
 	// The state machine looks at the list of runs only for a new start of the node. If a restore makes
 	// the state forget this start before the command is applied, Follows causes the command to be
-	// refused. Level 0 has no Follows, so there the list is always sent.
-	if up.Follows != up.Node.Boot || l.n.level() == 0 {
+	// refused.
+	if up.Follows != up.Node.Boot {
 		for _, life := range m.s.hello.Lives {
 			up.Lives = append(up.Lives, life.Ref)
 		}

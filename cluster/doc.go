@@ -22,6 +22,7 @@
 //   - voters.go, leave.go: who votes, and how a node hands over its vote before it leaves.
 //   - new_cluster.go: why a new cluster makes its first requests wait.
 //   - level.go: how a cluster with two versions moves to the newer one.
+//   - first_entry.go, first_keys.go: how a new cluster starts, and one whose data is from an older version.
 //   - compact.go, rollback.go, stuck.go, snapshot.go, transfer.go: where we had to add something to
 //     raft, and why.
 //

@@ -131,7 +131,7 @@ func (n *Node) selfAsWitness() witness {
 	return witness{n.cfg.Self.ID, max(inLog, inSnapshot), n.raft.LastIndex()}
 }
 
-// The question to another voter, and the answer of a witness. An older version answers something else.
+// The question to another voter, and the answer of a witness.
 const (
 	crashQuestion = "crashed %d %s" // the term and the id of the leader
 	crashAnswer   = "yes %d %d"     // the term and the index of the last log entry

@@ -48,8 +48,7 @@ type keyDistribution struct {
 	rotatingToken bool   // not all nodes have dropped the previous join token yet
 	proposing     bool   // a change of the keys is being committed
 
-	// Any goroutine may use the following fields.
-	requested    atomic.Bool // Secure has asked for the first keys
+	// Any goroutine may use the following field.
 	warnedLocked atomic.Bool // ErrLocked has been logged in this term
 }
 
@@ -122,17 +121,16 @@ func (l *leader) provideKeys(c *contact) {
 	}
 	c.keysSentAt = time.Now()
 	var k fsm.Keys
-	var closed bool
 	hello := c.session.hello
 	l.n.rep.m.View(func(v fsm.View) {
-		k, closed = *v.Keys(), v.Access().Closed
+		k = *v.Keys()
 		n, err := v.Node(hello.Node.ID)
 		c.hasEnvelope = err == nil && (len(n.Envelope) > 0 || n.Worker)
 	})
 	l.keys.version = k.Version
 	l.keys.rotatingToken = k.Has(sealedNextToken) || k.Has(sealedLastToken)
 	switch {
-	case k.Version == 0 && (closed || l.keys.requested.Load()):
+	case k.Version == 0:
 		l.proposeFirstKeys()
 	case k.Version > 0 && !c.hasEnvelope: // it connected while the keys were being created, or were locked
 		if made := l.makeEnvelope(&k, hello); len(made) > 0 {
@@ -148,11 +146,11 @@ func (l *leader) provideKeys(c *contact) {
 	}
 }
 
-// provideKeysIfChanged provides keys to all nodes if Secure or Rotate has changed something.
+// provideKeysIfChanged provides keys to all nodes if the keys have changed, or if there are none yet.
 func (l *leader) provideKeysIfChanged() {
 	var now uint64
 	l.n.rep.m.View(func(v fsm.View) { now = v.Keys().Version })
-	if now != l.keys.version || now == 0 && l.keys.requested.Load() {
+	if now != l.keys.version || now == 0 {
 		l.provideKeysToAll()
 	}
 }
@@ -166,27 +164,6 @@ func (l *leader) provideKeysToAll() {
 			l.provideKeys(c)
 		}
 	}
-}
-
-// proposeFirstKeys proposes the first keys of the cluster, with an envelope for each node.
-func (l *leader) proposeFirstKeys() {
-	if own := l.contacts[l.n.cfg.Self.ID]; own == nil || own.session == nil || !own.admitted {
-		return // the leader needs an envelope itself, so wait until its own session is admitted
-	}
-	next, state, err := newClusterKeys(l.n.cfg.ClusterID, l.n.cfg.Keys.Token())
-	if err != nil {
-		l.n.log.Error("cannot make the keys of the cluster", "why", err)
-		return
-	}
-	nodes := l.nodes()
-	for i, n := range nodes {
-		if c := l.contacts[n.ID]; len(n.Key) == 0 && c != nil && c.session != nil {
-			known := *n // its record was written at a level that has no field for the key
-			known.Key, known.Ephemeral = c.session.hello.Key, c.session.hello.Ephemeral
-			nodes[i] = &known
-		}
-	}
-	l.proposeKeys(&fsm.KeysChange{Next: next, Envelopes: makeEnvelopes(next, nodes, state, l.n.log)})
 }
 
 func (l *leader) proposeKeys(change *fsm.KeysChange) {

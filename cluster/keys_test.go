@@ -12,7 +12,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/tree"
 )
 
 // ring is a Keyring without a disk.
@@ -293,44 +292,6 @@ func TestOldCAsAreForgotten(t *testing.T) {
 			if have := len(rings["n1"].part.Load().CA); have != min(i, maxCACerts) {
 				t.Fatalf("after %d changes it has %d certificates", i-1, have)
 			}
-		}
-	})
-}
-
-// TestSecure gives keys to a cluster that has had none.
-func TestSecure(t *testing.T) {
-	inLab(t, func(l *lab) {
-		rings := l.withKeys()
-		with, old := l.config, 0
-		l.config = func(c *Config) { with(c); c.Level = &old }
-		nodes := l.three()
-		if err := nodes[0].Secure(l.t.Context()); !errors.Is(err, tree.ErrRefused) {
-			t.Errorf("at level 0: %v", err)
-		}
-		for _, id := range []string{"n2", "n3", "n1"} {
-			l.ends[id]()
-			l.config = with
-			l.again(id)
-		}
-		var leads *Node
-		l.until("one leads", func() bool {
-			for _, n := range l.nodes {
-				if n.Leads() {
-					leads = n
-				}
-			}
-			return leads != nil && leads.Leads()
-		})
-		l.until("the level can rise", func() bool { _, err := leads.FinishUpgrade(l.t.Context(), ""); return err == nil })
-		l.later(time.Minute)
-		if rings["n1"].Version() != 0 {
-			t.Fatal("it has keys though nobody wanted any")
-		}
-		if err := leads.Secure(l.t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		if rings["n1"].Version() != 1 || rings["n2"].Version() != 1 || rings["n3"].Version() != 1 {
-			t.Error("not all nodes have keys")
 		}
 	})
 }

@@ -155,14 +155,14 @@ func (n *Node) runLeaderTerm(ctx context.Context) {
 	<-shipped
 }
 
-// catchUp waits until all entries of earlier terms, or the first entry of a new cluster, are applied here.
-// It returns false if the leadership ends first. A leader that acted sooner would decide on an old state
+// catchUp waits until all entries of earlier terms, and the entry of prepareState, are applied here. It
+// returns false if the leadership ends first. A leader that acted sooner would decide on an old state
 // (nomad#5906).
 func (l *leader) catchUp() bool {
 	for l.ctx.Err() == nil {
 		err := l.raft.Barrier(5 * time.Second).Error()
-		if err == nil && l.n.cfg.Bootstrap {
-			err = l.initCluster()
+		if err == nil {
+			err = l.prepareState()
 		}
 		if err == nil {
 			l.began, l.leases.barrier = time.Now(), l.sinceBoot()
@@ -178,8 +178,8 @@ func (l *leader) catchUp() bool {
 		if errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipLost) || errors.Is(err, raft.ErrRaftShutdown) {
 			return false
 		}
-		l.n.log.Warn("cannot catch up with the log yet", "why", err)
-		wait.Sleep(l.ctx, l.n.times.Tick)
+		l.n.log.Warn("cannot lead yet", "why", err)
+		wait.Sleep(l.ctx, l.n.times.Ping)
 	}
 	return false
 }
@@ -302,7 +302,6 @@ func (l *leader) onTick() {
 	l.pings++
 	l.provideKeysIfChanged()
 	l.announceServers()
-	l.network.isStale = l.network.isStale || l.network.awaitsLevel
 	l.sites.isStale = l.sites.isStale || l.sites.isLocked
 	for _, c := range l.contacts {
 		if c.session != nil {

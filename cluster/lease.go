@@ -251,8 +251,7 @@ func (l *leader) proposeLoss(cmd fsm.Command) {
 }
 
 // inQuarantine reports whether lease renewals are suspended. During a quarantine, nodes may still run
-// exclusive children that were started in the time that a restore discards. A level that is too low for the
-// profile has the same effect.
+// exclusive children that were started in the time that a restore discards.
 func (l *leader) inQuarantine(v fsm.View) bool {
-	return l.n.restoring.Load() > 0 || l.clusterTime() < max(v.Quarantine(), l.leases.quarantineEnd) || l.n.isLevelTooLowForProfile(v.Level())
+	return l.n.restoring.Load() > 0 || l.clusterTime() < max(v.Quarantine(), l.leases.quarantineEnd)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -17,7 +18,8 @@ import (
 // A cluster may run two versions during an upgrade. The replicated state has a level (fsm.MaxLevel is
 // the newest that this build supports). The leader raises the level once every node supports a higher
 // one. After that no node can go back to an older build. So the leader first waits for raiseAfter, which
-// leaves time to roll back, or until FinishUpgrade is called.
+// leaves time to roll back, or until FinishUpgrade is called. A leader never works below the level of the
+// previous release (first_entry.go).
 
 // raiseAfter is how long all nodes must have supported a higher level before the leader raises the level
 // automatically.
@@ -109,11 +111,6 @@ func (l *leader) upgradeStatus(now time.Time) Upgrade {
 		return u
 	}
 	nodes := slices.DeleteFunc(l.nodes(), func(n *fsm.Node) bool { return n.State == fsm.NodeGone || n.Succeeded })
-	for _, n := range nodes { // with three versions, the one in the middle comes first
-		if v, _ := l.sessionInfo(n.ID); v.level > u.Level {
-			u.Next = min(u.Next, v.level)
-		}
-	}
 	ableSince := l.began
 	for _, n := range nodes {
 		switch why, held := l.whyBlocksUpgrade(n, u); {
@@ -127,7 +124,7 @@ func (l *leader) upgradeStatus(now time.Time) Upgrade {
 		}
 	}
 	u.Ready = len(u.Blocked)+len(u.Held) == 0
-	if u.Ready && !l.n.isLevelTooLowForProfile(u.Level) { // otherwise exclusive children would be down for that time
+	if u.Ready {
 		u.In = max(0, ableSince.Add(cmp.Or(l.n.cfg.RaiseAfter, raiseAfter)).Sub(now))
 	}
 	return u
@@ -165,16 +162,16 @@ func (l *leader) raiseLevelIfDue(now time.Time) (fsm.Command, bool) {
 }
 
 // refuseIfTooOld refuses a node that does not support the cluster's level, and reports whether it was
-// refused.
+// refused. A member keeps its children and tries again. A newcomer has no children, so it exits.
 func (l *leader) refuseIfTooOld(s *session) bool {
 	level := l.n.level()
 	if s.hello.Level >= level {
 		return false
 	}
-	s.updateOutbox(func(o *outbox) {
-		o.refused = fmt.Sprintf("it runs %s, which knows level %d at most, and the cluster is at level %d: start it with a newer selfware-node",
-			cmp.Or(s.hello.Node.Version, "an unknown version"), s.hello.Level, level)
-	})
+	why := fmt.Sprintf("it runs version %s, and the cluster, whose leader runs version %s, is at level %d: start the node with version %s",
+		release.Name(s.hello.Level), release.Name(release.Level), level, release.Name(release.Level))
+	record, isKnown := nodeRecord(l.n.rep.m, s.hello.Node.ID)
+	s.updateOutbox(func(o *outbox) { o.refused, o.left = why, !isKnown || record.NeverStarted() })
 	return true
 }
 

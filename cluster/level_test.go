@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -23,11 +23,11 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-// build says what the nodes that start from now on know: level 0 only, or all of it.
+// build says what the nodes that start from now on know: the level of the previous release, or the newest.
 func (l *lab) build(old bool, hold int) {
 	l.config = func(c *Config) {
 		if c.Hold, c.RaiseAfter = hold, soon; old {
-			c.Level = new(int)
+			c.Level = new(release.PreviousLevel)
 		}
 	}
 }
@@ -81,13 +81,13 @@ func TestTheLevelRisesOnceAllKnowIt(t *testing.T) {
 		l.renewed("n2")
 		n := l.led("n1")
 		pass(2 * soon)
-		if u, _ := n.Upgrade(); n.level() != 0 || u.Ready || len(u.Blocked) != 1 || u.Blocked[0].ID != "n3" {
+		if u, _ := n.Upgrade(); n.level() != release.PreviousLevel || u.Ready || len(u.Blocked) != 1 || u.Blocked[0].ID != "n3" {
 			t.Fatalf("with n3 of the old build: level %d, %+v", n.level(), u)
 		}
 		l.renewed("n3")
 		n, began := l.led("n1"), time.Now()
 		pass(soon - 20*time.Second)
-		if u, _ := n.Upgrade(); n.level() != 0 || !u.Ready || u.In == 0 {
+		if u, _ := n.Upgrade(); n.level() != release.PreviousLevel || !u.Ready || u.In == 0 {
 			t.Errorf("%v after the last upgrade: level %d, %+v", time.Since(began), n.level(), u)
 		}
 		pass(30 * time.Second)
@@ -128,7 +128,7 @@ func TestFinishUpgrade(t *testing.T) {
 		l.renewed("n3")
 		pass(2 * soon)
 		n = l.led("n1")
-		if u, _ := n.Upgrade(); n.level() != 0 || u.Ready || len(u.Held) != 3 {
+		if u, _ := n.Upgrade(); n.level() != release.PreviousLevel || u.Ready || len(u.Held) != 3 {
 			t.Errorf("held: level %d, %+v", n.level(), u)
 		}
 		level, err := n.FinishUpgrade(l.t.Context(), "")
@@ -141,54 +141,29 @@ func TestFinishUpgrade(t *testing.T) {
 	})
 }
 
-// TestTheLevelThatAllKnow is the next one, even if the leader knows a higher one.
-func TestTheLevelThatAllKnow(t *testing.T) {
-	inLab(t, func(l *lab) {
-		l.build(true, 0)
-		l.join(l.leader())
-		pass(time.Second) // the cluster records its first node at level 0
-		newest := fsm.MaxLevel + 1
-		l.config = func(c *Config) { c.Level = &newest }
-		n := l.renewed("n1")
-		l.until("it leads again", n.Leads)
-		l.build(false, 0)
-		l.join(l.node("n2"))
-		pass(10 * time.Second)
-		if u, _ := n.Upgrade(); u.Next != fsm.MaxLevel || !u.Ready {
-			t.Errorf("next is %+v", u)
-		}
-	})
-}
-
-// TestTooOldANodeIsToldWhy: it is refused, with the reason.
-func TestTooOldANodeIsToldWhy(t *testing.T) {
-	inLab(t, func(l *lab) {
-		l.leader()
-		s := l.dial("n2", "n1")
-		self := l.self("n2")
-		self.Version = "042555e"
-		if err := s.Write(link.Up{Hello: &link.Hello{Node: self}}); err != nil {
-			t.Fatal(err)
-		}
-		if d := l.recv(s); !strings.Contains(d.Refused, "runs 042555e") || !strings.Contains(d.Refused, "newer selfware-node") {
-			t.Errorf("an old node was told %+v", d)
-		}
-	})
-}
-
-// TestSeveralTreesWaitForTheLevel: while an older node may be in the cluster, trees are changed one
-// by one, and the log gets nothing that it does not know.
-func TestSeveralTreesWaitForTheLevel(t *testing.T) {
+// TestTooOldANodeIsRefused: the refusal names both versions. A newcomer must exit, and a member must not, because it may have children.
+func TestTooOldANodeIsRefused(t *testing.T) {
 	inLab(t, func(l *lab) {
 		l.build(true, 0)
 		n := l.leader()
-		both := fsm.Command{Type: fsm.TypeBatch, Batch: []fsm.Command{{Type: fsm.TypeApplyTree, Tree: statetest.Shop("a")}}}
-		want := "a change of several trees at once needs level 1, and the cluster is at level 0"
-		if _, err := n.Submit(l.t.Context(), both); !errors.Is(err, tree.ErrRefused) || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
+		l.join(n)
+		l.join(l.node("n2"))
+		l.until("n2 is a member", func() bool { _, err := n.findNode("n2"); return err == nil })
+		for _, tt := range []struct {
+			id        string
+			mustLeave bool
+		}{{"n2", false}, {"n3", true}} {
+			s := l.dial(tt.id, "n1")
+			if err := s.Write(link.Up{Hello: &link.Hello{Node: l.self(tt.id), Level: 6}}); err != nil {
+				t.Fatal(err)
+			}
+			d := l.recv(s)
+			if !strings.Contains(d.Refused, "it runs version 0.7") || !strings.Contains(d.Refused, release.Name(release.Level)) || d.Left != tt.mustLeave {
+				t.Errorf("%s got %+v", tt.id, d)
+			}
 		}
-		if _, err := apply(n, statetest.Shop("a"), ""); err != nil {
-			t.Errorf("a single tree: %v", err)
+		if _, err := n.findNode("n3"); err == nil {
+			t.Error("the refused newcomer is in the state")
 		}
 	})
 }

@@ -19,8 +19,6 @@ type networkTable struct {
 	// changed has the ids of the nodes with a new report. isStale is true if the nodes, their sessions or their blocks may have changed.
 	changed map[string]bool
 	isStale bool
-	// awaitsLevel is true if a node has got no block because the cluster's level was too low.
-	awaitsLevel bool
 }
 
 // networkSubscription is what a node has reported about containers in its session, and what it has received.
@@ -149,9 +147,8 @@ func viewOfNeighbor(other *netmap.Report, trees []string) *netmap.Neighbor {
 func (l *leader) findMesh(id string, c *contact) *netmap.Mesh {
 	mesh := &netmap.Mesh{Block: netmap.LocalBlock, Trees: c.network.report.Trees, Blocks: make(map[string]netip.Prefix)}
 	var stored fsm.ContainerNetwork
-	var isLevelTooLow bool
 	l.n.rep.m.View(func(v fsm.View) {
-		stored, isLevelTooLow = v.ContainerNetwork(), v.Level() < fsm.TypeNetwork.NeedsLevel().Level
+		stored = v.ContainerNetwork()
 		mesh.Range, _ = netip.ParsePrefix(stored.Range)
 		hasKeptRuns := make(map[string]bool)
 		for _, run := range v.KeptRuns() {
@@ -166,9 +163,8 @@ func (l *leader) findMesh(id string, c *contact) *netmap.Mesh {
 		}
 	})
 	mesh.DockerUser = netmap.DockerUserOf(stored.DockerUser)
-	l.network.awaitsLevel = isLevelTooLow
 	isRefused := stored.Range != "" && c.network.refusedIn == stored.Range
-	if mesh.Block != netmap.LocalBlock || isRefused || isLevelTooLow {
+	if mesh.Block != netmap.LocalBlock || isRefused {
 		return mesh
 	}
 	if !c.network.hasAsked && len(mesh.Trees) > 0 {

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/selfware/selfware/cluster/decide"
@@ -16,12 +15,8 @@ import (
 //   - A node gets a lease only if the state has its profile (grantRenewal). A restore keeps the current profiles.
 //   - The leader waits for the longer of its own W and the W of that profile (leaseWait).
 //   - The state gets a shorter profile only when no child depends on the longer lease (refuseIfLeaseIsLonger).
-//   - Leaders before cloudLevel wait only for their own W, so the profile cloud grants no lease below that level.
-//   - A leader takes a name that it does not know for lan. So a hello, and with it the state, has only the base profile: a
-//     node with patient is recorded as cloud, and a leader of version 0.6 admits it and waits for the right W.
-
-// cloudLevel is the level that the profile cloud needs.
-const cloudLevel = 5
+//   - Profiles with the same lease may be mixed, so a hello, and with it the state, has only the base profile: a node with
+//     patient is recorded as cloud.
 
 // recordedProfile returns the name of a profile in hellos and in the state.
 func recordedProfile(name string) string { return string(profiles.Base(gossip.Profile(name))) }
@@ -45,17 +40,8 @@ func longestLease(v fsm.View, own decide.Times) time.Duration {
 	return wait
 }
 
-// isLevelTooLowForProfile reports whether this node must not grant leases at a level.
-func (n *Node) isLevelTooLowForProfile(level int) bool {
-	return profiles.Base(n.cfg.Profile) == gossip.Cloud && level < cloudLevel
-}
-
 // checkOwnProfile is called when this leader has caught up with the log.
 func (l *leader) checkOwnProfile(v fsm.View) {
-	if l.n.isLevelTooLowForProfile(v.Level()) {
-		l.n.log.Error(fmt.Sprintf("exclusive and mirrored children cannot run: the lease of the profile %s needs level %d, and the cluster is at level %d; "+
-			"run `selfware-node upgrade --finish`, or put the previous profile back into node.json on all nodes", l.n.cfg.Profile, cloudLevel, v.Level()))
-	}
 	self := v.Roster().Node(l.n.cfg.Self.ID)
 	if self != nil && self.Profile != recordedProfile(l.n.cfg.Self.Profile) && v.Clock() < v.Quarantine() { // a shorter profile may have set the quarantine
 		l.leases.quarantineEnd = v.Clock() + l.n.times.W()

@@ -94,28 +94,6 @@ func TestRecoveryWaitsForTheLongestProfile(t *testing.T) {
 	}
 }
 
-func TestCloudGrantsNoLeaseBelowItsLevel(t *testing.T) {
-	checkNoLeaseBelowCloudLevel(t, gossip.Cloud)
-	checkNoLeaseBelowCloudLevel(t, gossip.Patient)
-}
-
-func checkNoLeaseBelowCloudLevel(t *testing.T, profile gossip.Profile) {
-	for _, hold := range []int{0, cloudLevel} {
-		inLab(t, func(l *lab) {
-			l.registerNode(l.leadWithProfile(gossip.LAN, func(c *Config) { c.Level = new(cloudLevel - 1) }))
-			n := l.leadWithProfile(profile, func(c *Config) { c.Hold = hold })
-			l.join(n)
-			pass(2 * time.Second)
-			if got := suspendsLeases(n); got != (hold > 0) {
-				l.t.Errorf("with the hold %d, the level is %d, and leases are suspended: %v", hold, n.level(), got)
-			}
-			if _, err := n.FinishUpgrade(l.t.Context(), ""); err != nil || suspendsLeases(n) {
-				l.t.Errorf("finishing the upgrade has not allowed leases: %v", err)
-			}
-		})
-	}
-}
-
 func TestTimesDerivedFromCloud(t *testing.T) {
 	for _, profile := range []gossip.Profile{gossip.Cloud, gossip.Patient} {
 		if got, want := electionTimeout(profile, 15*time.Second), electionTimeout(gossip.LAN, 15*time.Second); got != want {

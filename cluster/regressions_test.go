@@ -181,7 +181,7 @@ func (r *refusals) Enabled(context.Context, slog.Level) bool { return true }
 func (r *refusals) WithAttrs([]slog.Attr) slog.Handler       { return r }
 
 func (r *refusals) Handle(_ context.Context, rec slog.Record) error {
-	if strings.HasPrefix(rec.Message, "cannot catch up") {
+	if strings.HasPrefix(rec.Message, "cannot lead yet") {
 		if r.seen++; r.seen >= r.limit {
 			r.over()
 		}

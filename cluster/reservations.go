@@ -12,8 +12,8 @@ import "github.com/selfware/selfware/fsm"
 //     been disconnected. The leader can rule that out only if it received a message from the previous
 //     agent a moment ago.
 //   - An agent that exits cleanly, for an upgrade or a stop, knows whether all its restarts were
-//     acknowledged. If they were, later agents of the node name it in their hello, and from level 2 on
-//     NodeUp has Reported set. Then nothing is reserved for it, whichever node leads.
+//     acknowledged. If they were, later agents of the node name it in their hello, and NodeUp has Reported
+//     set. Then nothing is reserved for it, whichever node leads.
 //   - When a lost node is back and has carried out its orders (Obeyed), the command TypeReturned
 //     releases the reserved restarts.
 //   - An event of a connected node can reserve restarts too: for example, a child crashes during a pause, and

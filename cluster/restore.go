@@ -12,7 +12,6 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/unseal"
-	"github.com/selfware/selfware/tree"
 )
 
 // restoreTimeout is how long the followers may take to receive a restored state.
@@ -33,19 +32,12 @@ func (n *Node) RestoreSnapshot(ctx context.Context, data []byte) error {
 	return n.restoreState(ctx, data, fsm.Resealed{})
 }
 
-// restoreWithSecretsLevel is the level from which a restore can include the secrets of another cluster.
-const restoreWithSecretsLevel = 2
-
 // RestoreWithSecrets is like RestoreSnapshot for the state of another cluster, and restores its secrets
 // and the URL for its notifications in the same step. OpenSaved and OpenSavedNotifyURL return these
-// values. notifyURL may be empty. The cluster must be at level 2.
+// values. notifyURL may be empty.
 func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[string][]byte, notifyURL string) error {
 	if err := n.awaitFirstKeys(ctx); err != nil {
 		return err
-	}
-	if level := n.level(); level < restoreWithSecretsLevel {
-		return fmt.Errorf("%w: a restore with secrets needs level %d, and the cluster is at level %d; restore the snapshot alone, then set the secrets",
-			tree.ErrRefused, restoreWithSecretsLevel, level)
 	}
 	n.sealSlot <- struct{}{}
 	defer func() { <-n.sealSlot }()

@@ -8,13 +8,12 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file rotates the keys of the cluster, and creates keys for a cluster that has none.
+// This file rotates the keys of the cluster.
 //
 // The CA and the state key change in one step. Each node gets a certificate from the new CA in its
 // session. Until then other nodes recognize it by its own key, which does not change.
@@ -24,36 +23,13 @@ import (
 // when all connected nodes have completed the previous step. The progress is in the state, so a later
 // leader continues from there. Nodes that are away get the keys when they are back.
 
-// keysPollInterval is how often Secure and Rotate check whether all nodes have the keys.
+// keysPollInterval is how often a request checks whether all nodes have the keys.
 const keysPollInterval = 20 * time.Millisecond
 
 // maxCACerts limits the certificates of the CA: the current one, plus one for each Rotate that links an
 // earlier CA to its successor. A node presents them all, so that a node that was away can still verify
 // it.
 const maxCACerts = 12
-
-// Secure creates keys for a cluster that was set up by an earlier version and has none yet. It returns
-// once all nodes use them. Every node must be connected and run a version that supports keys. Leader
-// only.
-func (n *Node) Secure(ctx context.Context) error {
-	l := n.leading.Load()
-	if l == nil {
-		return n.notLeaderError()
-	}
-	if n.level() < 1 {
-		return fmt.Errorf("%w: the cluster is at level 0; finish the upgrade first: selfware-node upgrade --finish", tree.ErrRefused)
-	}
-	for _, other := range l.nodes() {
-		if other.State == fsm.NodeGone || other.Succeeded {
-			continue
-		}
-		if info, here := l.sessionInfo(other.ID); !here || !info.private {
-			return fmt.Errorf("%w: node %s is %s, and must take part: start it, or remove it with `%s`", tree.ErrRefused, other.Name, other.State, cmdline.Format("leave", other.Name))
-		}
-	}
-	l.keys.requested.Store(true)
-	return n.awaitKeys(ctx, l, 1)
-}
 
 // Rotate replaces all keys of the cluster, and returns once all connected nodes use the new keys. Leader
 // only.
@@ -75,8 +51,6 @@ func (n *Node) Rotate(ctx context.Context, by string) error {
 	}
 	return n.awaitKeys(ctx, l, next.Version+2)
 }
-
-var errNoKeys = fmt.Errorf("%w: the cluster has no keys of its own yet; make them with `selfware-node secure`", tree.ErrRefused)
 
 // keysToReplace returns the current keys, or an error if this node cannot replace them now.
 func (n *Node) keysToReplace(ctx context.Context) (l *leader, k fsm.Keys, err error) {

@@ -19,17 +19,13 @@ import (
 // secretsRetry is the delay before orders are sent again whose secrets could not be included.
 const secretsRetry = 2 * time.Second
 
-// unchangedSecretsLevel is the level from which a secret keeps its version if its value is unchanged.
-const unchangedSecretsLevel = 2
-
 // SetSecret gives a secret a new value; the leader encrypts it. Like Submit, it fails with ErrNotLeader on any
 // other node.
 func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error) {
 	return n.SetSecrets(ctx, cmd, map[string][]byte{name: value})
 }
 
-// SetSecrets is like SetSecret, but sets all of the given secrets in one log entry, or none of them. More
-// than one secret needs level 2.
+// SetSecrets is like SetSecret, but sets all of the given secrets in one log entry, or none of them.
 func (n *Node) SetSecrets(ctx context.Context, cmd fsm.Command, values map[string][]byte) (fsm.Result, error) {
 	if err := n.awaitFirstKeys(ctx); err != nil {
 		return fsm.Result{}, err
@@ -43,10 +39,8 @@ func (n *Node) SetSecrets(ctx context.Context, cmd fsm.Command, values map[strin
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	if n.level() >= unchangedSecretsLevel {
-		for i, c := range changes {
-			changes[i].SameAs = n.versionWithValue(c.Name, values[c.Name])
-		}
+	for i, c := range changes {
+		changes[i].SameAs = n.versionWithValue(c.Name, values[c.Name])
 	}
 	cmd.Type = fsm.TypeSecret
 	if len(changes) == 1 {
@@ -62,7 +56,7 @@ func (n *Node) SetSecrets(ctx context.Context, cmd fsm.Command, values map[strin
 func (n *Node) sealSecrets(values map[string][]byte) (changes []fsm.SecretChange, err error) {
 	version := n.currentKeys().State
 	if version == 0 {
-		return nil, fmt.Errorf("%w: the cluster has no keys yet to encrypt secrets with; it gets them with: selfware-node secure", tree.ErrRefused)
+		return nil, errNoKeys
 	}
 	key, err := n.openStateKey(version)
 	if err != nil {

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -173,7 +172,7 @@ func (s *siteTable) sendTo(c *contact, n *fsm.Node) {
 func (n *Node) SealValue(name string, value []byte) (fsm.Sealed, error) {
 	sealed := fsm.Sealed{Name: name, Key: n.currentKeys().State}
 	if sealed.Key == 0 {
-		return sealed, fmt.Errorf("%w: the cluster has no keys yet to encrypt with; it gets them with: selfware-node secure", tree.ErrRefused)
+		return sealed, errNoKeys
 	}
 	key, err := n.openStateKey(sealed.Key)
 	if err == nil {

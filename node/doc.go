@@ -15,6 +15,7 @@
 //	notified     alert that this node has sent about a lost quorum, kept until it is resolved
 //	api-names    additional host names of the API, one per line; see `--api-name`
 //	hold-level   written by `selfware-node upgrade --hold`
+//	versions-checked  record that no node of the cluster was too old for this version
 //	node.key     private key of the node
 //	mirror.key   private key for the tunnel of mirrors
 //	store        record that the node has a store

@@ -23,7 +23,7 @@ func (n *Node) examineBackups() (findings []doctor.Finding) {
 		usesRestic = slices.ContainsFunc(v.BackupSets(), func(set fsm.BackupSet) bool { return set.Settings.To != "" })
 		hasBackups = len(v.BackupSets()) > 0
 		for _, volume := range v.Volumes() {
-			if volume.Home != n.self.ID || v.Level() < fsm.TypeBackup.NeedsLevel().Level {
+			if volume.Home != n.self.ID {
 				continue
 			}
 			if _, hasSet := v.BackupSetOf(volume.Name); !hasSet && len(v.VolumeUsers(volume.Name)) > 0 {

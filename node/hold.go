@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// holdFile contains the level that the cluster must not reach yet. Older versions do not read it.
+// holdFile contains the level that the cluster must not reach yet.
 const holdFile = "hold-level"
 
 // HoldLevel makes the next version that runs in dir keep the cluster below that version's newest level,

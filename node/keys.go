@@ -20,7 +20,7 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
-// Files of the data dir. Earlier versions do not read them.
+// Files of the data dir.
 const (
 	nodeKeyFile = "node.key"
 	keysFile    = "keys.json" // a link.Keys

@@ -57,7 +57,8 @@ type Node struct {
 	self     link.Node
 	boot     bootRecord
 	lineage  lineage.Lineage // includes this start
-	accepted atomic.Bool     // the cluster has accepted this start
+	// acceptance is closed when the cluster has accepted this start.
+	acceptance chan struct{}
 	// systemdStopTime is how long systemd lets the children take to stop, as a time.Duration. It is 0 if
 	// unknown.
 	systemdStopTime atomic.Int64
@@ -116,8 +117,11 @@ func Open(dir string, c Config) (*Node, error) {
 			os.Exit(1)
 		}
 	}
-	removePoisonFile(dir, c.Logger)
-	n := &Node{dir: dir, settings: s, keeper: c.Keeper, host: c.host, log: c.Logger.With("node", s.Name)}
+	n := &Node{dir: dir, settings: s, keeper: c.Keeper, host: c.host, log: c.Logger.With("node", s.Name), acceptance: make(chan struct{})}
+	n.peers = loadPeerList(dir, n.log)
+	if err := n.checkVersionsOfPeers(); err != nil {
+		return nil, err
+	}
 	if err := n.openParts(dir, c); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
@@ -152,7 +156,6 @@ func (n *Node) openParts(dir string, c Config) error {
 	if err := n.recordStart(dir); err != nil {
 		return err
 	}
-	n.peers = loadPeerList(dir, n.log)
 	if err := n.openGossip(token); err != nil {
 		return err
 	}
@@ -298,7 +301,7 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.wrapListener(n.clusterPort), Dial: n.dialFromBindAddress, Gossip: n.gossip,
 		State: n.fetchLeaderSnapshot, Functions: n.functionRegistry(), Hold: hold, Fatal: fatal, Logger: n.log,
 		RecoveryCode: readRecoveryCode(), Lineage: n.lineage, Known: n.knownClusterAddrs, NoteServers: n.peers.replaceAll, Probe: n.probeJoiningMachine,
-		Accepted: func() { n.onAccepted(dir, fatal) },
+		Accepted: func() { n.onAccepted(dir, fatal) }, CheckVersions: n.checkVersions,
 	}
 	if err := n.configureTLS(&cfg); err != nil {
 		return err
@@ -311,14 +314,18 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 	return nil
 }
 
-// dialFromBindAddress opens a connection whose source is the node's bind address. On a machine with
-// several networks or nodes, routes and firewall rules depend on the source address.
-func (n *Node) dialFromBindAddress(ctx context.Context, addr string) (net.Conn, error) {
+// bindDialer returns a dialer whose source is the node's bind address. On a machine with several networks
+// or nodes, routes and firewall rules depend on the source address.
+func (n *Node) bindDialer() *net.Dialer {
 	var d net.Dialer
 	if ip := net.ParseIP(n.settings.Bind); !ip.IsUnspecified() {
 		d.LocalAddr = &net.TCPAddr{IP: ip}
 	}
-	return n.host.wrapConn(d.DialContext(ctx, "tcp", addr))
+	return &d
+}
+
+func (n *Node) dialFromBindAddress(ctx context.Context, addr string) (net.Conn, error) {
+	return n.host.wrapConn(n.bindDialer().DialContext(ctx, "tcp", addr))
 }
 
 func (n *Node) openAgent() (err error) {

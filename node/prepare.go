@@ -368,7 +368,7 @@ const maxSeeds = 8
 // or as not prepared.
 var nodeFiles = []string{
 	"boot", "starts", "peers", "notified", "store", "run", "logs", "api.sock", "keeper.sock",
-	holdFile, poisonFile, removedFile, keysFile, nodeKeyFile, "raft/wal", "raft/wal.new", "raft/bounds", "raft/raft.db", "raft/snapshots", "node.json",
+	holdFile, versionsCheckedFile, removedFile, keysFile, nodeKeyFile, "raft/wal", "raft/wal.new", "raft/bounds", "raft/raft.db", "raft/snapshots", "node.json",
 }
 
 // removeNodeFiles removes the files of a node that was never accepted.

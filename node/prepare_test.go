@@ -209,7 +209,7 @@ func TestRemovedNodeStartedAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !told {
-			l.until("it has joined", func() bool { return len(l.alive()) == 2 && n.accepted.Load() })
+			l.until("it has joined", func() bool { return len(l.alive()) == 2 && n.hasCheckedVersions() })
 			if err := l.leader().cluster.Leave(t.Context(), "n2", ""); err != nil {
 				t.Fatal(err)
 			}

@@ -61,8 +61,10 @@ func (n *Node) recordRemoval() error {
 	if err != nil {
 		n.log.Warn("cannot note in the data dir that the node was removed", "why", err)
 	}
-	if n.accepted.Load() {
+	select {
+	case <-n.acceptance:
 		return nil
+	default:
+		return e
 	}
-	return e
 }

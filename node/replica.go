@@ -3,15 +3,10 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"log/slog"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/apitype"
@@ -50,20 +45,6 @@ func (n *Node) fetchLeaderSnapshot(ctx context.Context, leader, addr string) ([]
 		return nil, err
 	}
 	return apitype.OpenSnapshot(sealed)
-}
-
-// poisonFile marks a data dir whose state differed from the majority. Earlier versions wrote this file
-// and refused to start with it. This version copies the state again instead.
-const poisonFile = "poison"
-
-func removePoisonFile(dir string, log *slog.Logger) {
-	err := os.Remove(filepath.Join(dir, poisonFile))
-	switch {
-	case err == nil:
-		log.Warn("this data dir was marked because its state differed from the majority; the state is compared and copied again")
-	case !errors.Is(err, fs.ErrNotExist):
-		log.Warn("cannot remove the mark of a data dir whose state differed", "why", err)
-	}
 }
 
 // isPlacedHere reports whether the local replica says that a child is placed on this node. It returns

@@ -49,6 +49,7 @@ func (n *Node) partsInStartOrder() []part {
 		{name: "certificates", early: true, run: n.runIssuer},
 		{name: "judge", early: true, run: func(ctx context.Context) error { n.api.JudgeUpdates(ctx); return nil }},
 		{name: "range", early: true, run: func(ctx context.Context) error { n.storeInitialRange(ctx); <-ctx.Done(); return nil }},
+		{name: "versions", early: true, run: n.checkVersionOfLeader},
 		{name: "address", early: true, run: n.watchAddress},
 		{name: "stop time", early: true, run: func(ctx context.Context) error { n.refreshStopTime(ctx); <-ctx.Done(); return nil }},
 	}

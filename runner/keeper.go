@@ -86,6 +86,12 @@ func (k *Keeper) Stored(name string) *os.File {
 	return os.NewFile(uintptr(fd), name)
 }
 
+// HasStored reports whether Stored would return a file.
+func (k *Keeper) HasStored(name string) bool {
+	_, ok := k.stored[name]
+	return ok
+}
+
 // Store gives the keeper a copy of a descriptor, for the next agent.
 func (k *Keeper) Store(name string, fd int) error {
 	return k.conn.Send(&wire.Message{Op: wire.Store, Key: name, FDs: []int{fd}, Lent: true})

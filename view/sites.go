@@ -183,9 +183,6 @@ func (s *survey) checkCertificate(st *sitestatus.Status) {
 	s.addFinding(kind, st.Host, severity, 0, func(f *finding) {
 		f.Path, f.Headline, f.Cause = st.Child(), headline, c.Error
 		switch {
-		case s.v.Keys().State == 0:
-			f.Cause = "the cluster has no keys with which to encrypt a certificate"
-			f.addRemedies(commandRemedy("Create the keys", "secure"))
 		case c.Secret != "":
 			f.addRemedies(commandRemedy("Store a new key and certificate chain", "secret set", c.Secret))
 		case c.Error != "":

@@ -33,21 +33,11 @@ type Granted struct {
 
 // Grants lists everyone who may use the API.
 type Grants struct {
-	// Closed is true if requests from other machines need a credential.
+	// Closed is always true. Without it, a command of version 0.8 would report that the API is open.
 	Closed    bool          `json:"closed"`
 	CA        string        `json:"ca,omitempty" doc:"Certificates of the cluster's CA, in PEM"`
 	Addresses []string      `json:"addresses" doc:"The API of each node"`
 	Grants    []GrantStatus `json:"grants"`
-	// Strangers are the other machines that the leader has seen using the open API without a credential.
-	Strangers []Stranger `json:"strangers,omitempty"`
-}
-
-// Stranger is a machine that uses an open API without a credential.
-type Stranger struct {
-	From string    `json:"from"`
-	Last time.Time `json:"last"`
-	// Changed is the last request that changed something; empty if there was none.
-	Changed string `json:"changed,omitempty" example:"PUT /v1/trees/shop"`
 }
 
 // GrantStatus describes one person or program that may use the API.

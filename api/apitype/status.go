@@ -39,8 +39,6 @@ type ClusterStatus struct {
 	// AsOf is set in a stale answer if no leader is known. The answer then shows the last state that the
 	// answering node knows to be committed, which was current at this time.
 	AsOf time.Time `json:"as_of,omitzero"`
-	// Open is true if anyone who can reach the API may do everything; see `selfware-node secure`.
-	Open bool `json:"open,omitempty"`
 	// Lock is empty unless `selfware-node lock` was run. While it is Locked, no secret can be decrypted.
 	Lock string `json:"lock,omitempty" enum:"locked,unlocked"`
 }

@@ -292,16 +292,6 @@ func (c *Client) FinishUpgrade(ctx context.Context) (apitype.Done, error) {
 	return postJSON[apitype.Done](ctx, c, "/v1/upgrade/finish", nil)
 }
 
-// Secure gives keys to a cluster of an earlier version. It also closes the API to requests without a
-// credential from other machines, unless keepOpen is set.
-func (c *Client) Secure(ctx context.Context, keepOpen bool) (apitype.Done, error) {
-	path := "/v1/secure"
-	if keepOpen {
-		path += "?keep-api-open=true"
-	}
-	return postJSON[apitype.Done](ctx, c, path, nil)
-}
-
 // Rotate replaces all keys of the cluster.
 func (c *Client) Rotate(ctx context.Context) (apitype.Done, error) {
 	return postJSON[apitype.Done](ctx, c, "/v1/rotate", nil)

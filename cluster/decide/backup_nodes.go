@@ -36,7 +36,7 @@ func chooseOtherNode(v fsm.View, now time.Duration, volumes []fsm.Volume, failed
 		if !volumes[0].PerNode {
 			result = placement.Place(users, candidates)
 		}
-		if result.Node == "" && v.Level() >= fsm.KeptBackupLevel { // below that level, the users start where the copy is
+		if result.Node == "" {
 			result = placeData(v, candidates, names[0], previous.Node)
 		}
 		if result.Node != "" {

@@ -158,10 +158,8 @@ func decideBeginning(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.B
 		return fsm.BackupBegin, result.Node, ""
 	case set.Settings.To != "" || !slices.ContainsFunc(v.Roster().All(), isOtherMember):
 		return fsm.BackupBegin, volumes[0].Home, ""
-	case v.Level() >= fsm.KeptBackupLevel:
-		return fsm.BackupFail, "", "no other node can take the copy: " + result.Why
 	}
-	return fsm.BackupFail, "", "the copy needs another node that could run " + set.Child() + ": " + result.Why
+	return fsm.BackupFail, "", "no other node can take the copy: " + result.Why
 }
 
 // restsAfterRestore reports whether the volumes of a set have just been restored, and still have a copy.

@@ -178,7 +178,7 @@ func TestBackupLeavesADrainedOrLostNode(t *testing.T) {
 	c.do(leaveCommand("n2"))
 	c.expectCopies("")
 	c.request(backupPath)
-	if last := c.job(backupPath).Results[0]; last.Status != tree.RunFailed || !strings.Contains(last.Reason, "another node that could run shop/db") {
+	if last := c.job(backupPath).Results[0]; last.Status != tree.RunFailed || !strings.Contains(last.Reason, "no other node can take the copy") {
 		t.Errorf("without another node, the run is %+v", last)
 	}
 }

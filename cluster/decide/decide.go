@@ -154,9 +154,6 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 }
 
 func nodeCommands(t Times, v fsm.View, in inputs) []fsm.Command {
-	if v.Level() < patienceLevel {
-		t = t.withoutPatience()
-	}
 	var cmds []fsm.Command
 	for _, n := range v.Roster().All() {
 		if cmd, due := nodeCommand(t, n, in.seen[n.ID]); due {

@@ -13,9 +13,6 @@ import (
 // This file decides when workers may leave a node that is being drained. A tree cannot decide that by itself, because
 // it knows neither the room on other nodes nor the workers of other trees. See supervisor/drain.go for the rules.
 
-// plannedMovesLevel is the first level at which the leader evicts workers for a drain or for balance.
-const plannedMovesLevel = 2
-
 // drainSearch finds the workers that may leave draining nodes. It does no work unless a draining node has children.
 type drainSearch struct {
 	roster *fsm.Roster
@@ -30,7 +27,7 @@ func (s *drainSearch) dueEvictions(v fsm.View, now time.Duration, periodic bool)
 	if s.roster != v.Roster() {
 		s.roster, s.nodes = v.Roster(), drainingNodes(v)
 	}
-	if len(s.nodes) == 0 || v.Level() < plannedMovesLevel || !periodic && !s.found && s.roomAt == v.RoomAt() {
+	if len(s.nodes) == 0 || !periodic && !s.found && s.roomAt == v.RoomAt() {
 		return nil
 	}
 	cmds := drainCommands(v, now, s.nodes)

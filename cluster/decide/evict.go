@@ -17,9 +17,6 @@ type Unfit struct {
 	Stays string
 }
 
-// unfitLevel is the first level at which unfit children are moved.
-const unfitLevel = 1
-
 // ListUnfit returns all unfit children. Each is moved if another node fits, and otherwise keeps running
 // where it is.
 func ListUnfit(v fsm.View) []Unfit { return findUnfitInTrees(v, v.TreeNames()) }
@@ -54,11 +51,7 @@ func findUnfitInTrees(v fsm.View, trees []string) []Unfit {
 		if at >= 0 {
 			all[i].Why = r.Refusals[at].Reason
 		}
-		switch {
-		case all[i].Stays != "":
-		case v.Level() < unfitLevel:
-			all[i].Stays = "the upgrade of the cluster is not finished"
-		case r.Node == "":
+		if all[i].Stays == "" && r.Node == "" {
 			all[i].Stays = r.Why
 		}
 	}

@@ -64,24 +64,6 @@ func TestChildrenLeaveANodeThatLostTheirLabel(t *testing.T) {
 	}
 }
 
-// TestLevelZeroMovesNothingForLabels: older nodes do not know how.
-func TestLevelZeroMovesNothingForLabels(t *testing.T) {
-	s := newState(t)
-	s.Node("n1", map[string]string{"disk": "ssd"})
-	s.Node("n2", map[string]string{"disk": "ssd"})
-	spec := statetest.Shop("a")
-	spec.Children[0].Placement.Needs = map[string]string{"disk": "ssd"}
-	s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: spec})
-	s.Apply(s.next(inputs{})...)
-	var on string
-	s.M.View(func(v fsm.View) { on, _, _ = v.Tree("shop").Placed("shop/a") })
-	s.relabel(on, nil)
-	if cmds := s.next(inputs{searchUnfit: true}); len(cmds) > 0 {
-		t.Errorf("got %+v", cmds)
-	}
-	s.told("shop/a stays: the upgrade of the cluster is not finished")
-}
-
 // TestFitIsCheckedEverySecond: the search looks at all children.
 func TestFitIsCheckedEverySecond(t *testing.T) {
 	s, d := newState(t), NewDecider(TimesOf(gossip.LAN))

@@ -294,22 +294,20 @@ func TestNextAdvancesRollouts(t *testing.T) {
 	})
 }
 
-func TestPatienceBeginsWithItsLevel(t *testing.T) {
+func TestPatientProfileWaitsForAnOutage(t *testing.T) {
 	deadFor := func(d time.Duration) Seen { return Seen{Silent: d, Dead: true, DeadFor: d} }
 	for _, c := range []struct {
-		level  int
 		seen   Seen
 		isLost bool
 	}{
-		{5, deadFor(2900 * time.Millisecond), true},
-		{6, deadFor(18*time.Second - 1), false},
-		{6, deadFor(18 * time.Second), true},
-		{6, Seen{Worker: true, Silent: 20*time.Second - 1}, false},
-		{6, Seen{Worker: true, Silent: 20 * time.Second}, true},
-		{6, Seen{Gone: 250 * time.Millisecond, Stayed: true, Refused: true}, true},
+		{deadFor(18*time.Second - 1), false},
+		{deadFor(18 * time.Second), true},
+		{Seen{Worker: true, Silent: 20*time.Second - 1}, false},
+		{Seen{Worker: true, Silent: 20 * time.Second}, true},
+		{Seen{Gone: 250 * time.Millisecond, Stayed: true, Refused: true}, true},
 	} {
 		s := newState(t)
-		s.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: c.level}})
+		s.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 		s.Node("n1", nil)
 		s.M.View(func(v fsm.View) {
 			if cmds := NewDecider(TimesOf(gossip.Patient)).Next(v, 0, map[string]Seen{"n1": c.seen}); len(cmds) > 0 != c.isLost {

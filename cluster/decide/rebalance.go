@@ -34,7 +34,7 @@ type Rebalance struct {
 	HeldUntil time.Duration
 }
 
-// Command returns the command that plans the move. It needs level 2.
+// Command returns the command that plans the move.
 func (r Rebalance) Command() fsm.Command {
 	why := "it shares its node with other instances"
 	if r.Sharing == 1 {
@@ -208,7 +208,7 @@ func (p *rebalancer) planSpreadingMoves(set instanceSet, targets map[string]bool
 	}
 	moves = p.placeSurplus(reqs, set.onNode, targets)
 	for i := range moves {
-		moves[i].Automatic = set.instances[0].Spec().Rebalance && p.v.Level() >= plannedMovesLevel
+		moves[i].Automatic = set.instances[0].Spec().Rebalance
 	}
 	return moves
 }

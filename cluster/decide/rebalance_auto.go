@@ -76,7 +76,7 @@ type rebalanceSearch struct {
 
 func (s *rebalanceSearch) dueEvictions(v fsm.View, now time.Duration) (cmds []fsm.Command) {
 	timeIsUp := len(s.uneven) > 0 && now >= s.wakeAt
-	if v.Level() < plannedMovesLevel || s.index == v.Index() && !timeIsUp {
+	if s.index == v.Index() && !timeIsUp {
 		return nil
 	}
 	p := newRebalancer(v, now)

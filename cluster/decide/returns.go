@@ -14,17 +14,11 @@ import (
 //   - While the whole cluster starts, a child waits for its node. That ends as soon as one node that can take children has
 //     run for Times.Unheard. So the failover in a running cluster never waits.
 
-// returnLevel is the first level at which the state says when each node has restarted.
-const returnLevel = 7
-
 // returnReason is the reason of the decision that sends a child back.
 const returnReason = "it ran here before the nodes stopped"
 
 // isClusterStarting reports whether every node that could take children has only just restarted, or may be about to.
 func isClusterStarting(v fsm.View, t Times, in inputs) bool {
-	if v.Level() < returnLevel {
-		return false
-	}
 	for _, n := range v.Roster().All() {
 		hasJustRestarted := n.RestartedAt > 0 && n.RestartedAt <= in.now && in.now < n.RestartedAt+t.Unheard()
 		if s := in.seen[n.ID]; n.Eligible() && !hasJustRestarted && !s.Stopping && !s.Unconfirmed {

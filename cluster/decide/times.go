@@ -72,15 +72,6 @@ func (t Times) W() time.Duration {
 	return time.Duration(float64(t.Fence+t.Kill)*(1+drift)) + t.Slack
 }
 
-// patienceLevel is the first level at which Times.patience applies. Below it, the next leader may be of a version without it.
-const patienceLevel = 6
-
-// withoutPatience returns the times with which a node is lost as soon as it is unheard.
-func (t Times) withoutPatience() Times {
-	t.Silence, t.patience = t.Unheard(), 0
-	return t
-}
-
 // TimesOf returns the times of a profile. For an unknown profile it returns the times of lan.
 func TimesOf(p gossip.Profile) Times {
 	switch p {

@@ -29,7 +29,7 @@ func allCommands(a *app) []*cli.Command {
 		completionCommand(), completeCommand(), versionCommand(),
 		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
 		portsCommand(), urlsCommand(), networkCommand(), connectCommand(), forwardCommand(), execCommand(a),
-		volumesCommand(), secretCommand(), secureCommand(), rotateCommand(), recoveryCodeCommand(),
+		volumesCommand(), secretCommand(), rotateCommand(), recoveryCodeCommand(),
 	)
 }
 

@@ -120,7 +120,7 @@ func describeGrant(name string, g apitype.Grant) string {
 	return show.Clean(text)
 }
 
-var errNoKeys = errors.New("this cluster has no keys yet, so it does not accept TLS connections; run `selfware-node secure` to create them")
+var errNoKeys = errors.New("this cluster has no keys yet, so it does not accept TLS connections; it creates them when its leader runs this version")
 
 // printLoginCommand prints the command with which the invited person logs in.
 func printLoginCommand(c *cli.Context, summary string, granted apitype.Granted) error {

@@ -22,6 +22,7 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/knock"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/operator/peerversion"
 	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/node"
@@ -154,6 +155,9 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 		for first := true; ; first = false {
 			var at *net.TCPAddr // the API accepts all of its IP addresses, but not all of its host names
 			if at, err = net.ResolveTCPAddr("tcp", addr); err == nil {
+				if tooOld := peerversion.Check(c.Context, new(net.Dialer), []string{at.String()}); tooOld != nil {
+					return got, fmt.Errorf("cannot join: %w", tooOld)
+				}
 				got, err = client.Enroll(c.Context, at.String(), token, name, public)
 			}
 			var refused *apitype.Problem

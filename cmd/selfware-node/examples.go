@@ -218,7 +218,6 @@ var commandExamples = map[string][]example{
 	"rotate": {{"rotate", "Replace the keys after the join token has leaked"}},
 	"lock":   {{"lock", "Stop storing the key to the secrets on disk"}, {"lock --off", "Store the key on disk again"}},
 	"unlock": {{"unlock", "Enter the recovery code after a power cut of the whole cluster"}},
-	"secure": {{"secure", "Require credentials in a cluster that version 0.1 created"}},
 
 	"explain": {
 		{"explain shop/db", "See how long shop/db is down after a crash or the loss of its node"},

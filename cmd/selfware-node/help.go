@@ -37,7 +37,7 @@ var commandGroups = []commandGroup{
 	{"Set up nodes", []string{"token", "run", "network"}},
 	{"Maintain nodes", []string{"drain", "undrain", "pause-node", "resume-node", "upgrade", "leave", "forget"}},
 	{"Back up and recover", []string{"raft", "recovery-code", "recover"}},
-	{"Control access", []string{"access", "login", "logout", "rotate", "lock", "unlock", "secure"}},
+	{"Control access", []string{"access", "login", "logout", "rotate", "lock", "unlock"}},
 	{"Plan for failures", []string{"explain", "policy", "simulate"}},
 	{"Other", []string{"completion", "version", "bench"}},
 }

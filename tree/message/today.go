@@ -237,7 +237,7 @@ var Today = Catalog{
 	// Worker nodes.
 	"worker.token":    "there is a new token for worker nodes (by {0})",
 	"worker.enrolled": "node {0} is enrolled as a worker node",
-	"worker.open":     "refused: the API needs no login, so a worker node would have all rights; close it first: selfware-node secure",
+	"worker.open":     "refused: the API needs no login, so a worker node would have all rights",
 	"worker.tokens":   "refused: the limit of {0} valid tokens for worker nodes is reached; revoke them all: selfware-node rotate",
 	"worker.ended":    "refused: this token for worker nodes has expired, or was already used",
 	"worker.name":     "refused: the name {0} belongs to another kind of node; give another --name, or remove that one: selfware-node leave {0a}",

@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/internal/operator/peerversion"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -47,6 +48,11 @@ func Knock(ctx context.Context, addr, token string, patience time.Duration, say 
 	defer waiting.End()
 	for said := false; ; {
 		err := tryConnect(ctx, &d, addr)
+		if err == nil || errors.Is(err, mux.ErrHungUp) { // version 0.1 hangs up on TLS
+			if tooOld := checkVersions(ctx, addr); tooOld != nil {
+				return "", tooOld
+			}
+		}
 		if err == nil {
 			return t.Encode(), nil
 		}
@@ -69,6 +75,14 @@ func Knock(ctx context.Context, addr, token string, patience time.Duration, say 
 			return "", fmt.Errorf("cannot join through %s: no node answered there within %v (%s); is a node running there, and is this its cluster port (7401 by default)?", addr, patience, shortReason(err))
 		}
 	}
+}
+
+// checkVersions returns an error if a node with one of these cluster addresses is too old for this version.
+func checkVersions(ctx context.Context, clusterAddrs ...string) error {
+	if err := peerversion.Check(ctx, new(net.Dialer), peerversion.APIAddrs(clusterAddrs)); err != nil {
+		return fmt.Errorf("cannot join: %w", err)
+	}
+	return nil
 }
 
 // withDefaultPort validates an address, and adds the default cluster port if it has no port.

@@ -18,7 +18,7 @@ import (
 // nothing else that matters here.
 func clusterAt(t *testing.T, lis net.Listener, token mux.Token, serves bool) {
 	t.Helper()
-	m, err := mux.New(mux.Config{Listener: lis, Self: mux.Identity{ClusterID: token.ClusterID, NodeID: "n1", Key: token.Key}})
+	m, err := mux.New(mux.Config{Listener: lis, Self: mux.Identity{ClusterID: token.ClusterID, NodeID: "n1", Key: token.Key}, TLS: new(mux.TLS)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,9 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
-	"net/http"
 	"net/netip"
 	"slices"
 	"sync"
@@ -46,9 +44,9 @@ type reachCheck struct {
 
 // Meet checks that the new node and the leader can reach each other at their advertised addresses. A
 // session needs one direction, and a vote the other. Meet returns nil if they can, and also if it cannot
-// tell: when there is no leader, when the node is being prepared for another machine, or when the leader
-// runs release 042555e, which does not connect back. It retries for up to patience, because the leader
-// may have just changed. It calls say with anything that may keep the node out for now.
+// tell: when there is no leader, or when the node is being prepared for another machine. It retries for
+// up to patience, because the leader may have just changed. It calls say with anything that may keep the
+// node out for now. Meet also refuses a cluster with a node that is too old for this version.
 //
 // It returns the profile of the cluster, or "" if no node reported it.
 func Meet(ctx context.Context, who Newcomer, addr, token string, patience time.Duration, say func(string)) (profile string, err error) {
@@ -64,6 +62,9 @@ func Meet(ctx context.Context, who Newcomer, addr, token string, patience time.D
 		Self:             mux.Identity{ClusterID: t.ClusterID, NodeID: "knock-" + rand.Text(), Key: t.Key},
 		HandshakeTimeout: attemptTimeout,
 		TLS:              new(mux.TLS),
+	}
+	if err := m.checkVersionsOfMembers(ctx); err != nil {
+		return "", err
 	}
 	m.profile = m.fetchProfile(ctx)
 	stop, err := m.openClusterPort(ctx)
@@ -130,7 +131,7 @@ func (m *reachCheck) openClusterPort(ctx context.Context) (stop func(), err erro
 }
 
 // fetchProfile asks the contact node for the cluster's profile. It does not ask the leader, because a
-// new cluster has no leader for some seconds. It returns "" for a node of release 042555e.
+// new cluster has no leader for some seconds.
 func (m *reachCheck) fetchProfile(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
@@ -162,31 +163,23 @@ func (m *reachCheck) fetchMembers(ctx context.Context) (all []member, err error)
 		return nil, err
 	}
 	defer conn.Close()
-	if text, err := mux.AskNodes(conn); err == nil && json.Unmarshal([]byte(text), &all) == nil {
-		return all, nil
+	text, err := mux.AskNodes(conn)
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &all)
 	}
-	return m.fetchMembersByAPI(ctx)
+	return all, err
 }
 
-// fetchMembersByAPI is fetchMembers for a node of release 042555e, whose API answers anybody.
-func (m *reachCheck) fetchMembersByAPI(ctx context.Context) (all []member, err error) {
-	once := &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return m.dialer.DialPurpose(ctx, m.contactAddr, mux.HTTP)
-	}}
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/v1/nodes?stale=true", nil)
-	if err != nil {
-		return nil, err
+// checkVersionsOfMembers returns an error if a node of the cluster is too old for this version.
+func (m *reachCheck) checkVersionsOfMembers(ctx context.Context) error {
+	all, _ := m.fetchMembers(ctx) // Knock has checked the contact node
+	var addrs []string
+	for _, other := range all {
+		if other.isAlive() {
+			addrs = append(addrs, other.Address)
+		}
 	}
-	res, err := once.RoundTrip(r)
-	if err != nil {
-		return nil, err
-	}
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return nil, errors.New(res.Status)
-	}
-	err = json.NewDecoder(io.LimitReader(res.Body, 64<<20)).Decode(&all)
-	return all, err
+	return checkVersions(ctx, addrs...)
 }
 
 // findLeader finds the leader as a node does, by opening a session. A follower answers with the leader's

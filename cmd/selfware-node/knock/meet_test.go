@@ -2,26 +2,26 @@ package knock
 
 import (
 	"encoding/json"
+	"io"
 	"net"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 )
 
 // memberAt is a node of a cluster, as far as a newcomer meets it. leader is what it gives out as the
-// leader's address; empty if it leads itself. now: its version is not 042555e, and the cluster has keys.
-func memberAt(t *testing.T, token mux.Token, id, leader string, now bool, all *[]member) (addr string) {
+// leader's address; empty if it leads itself.
+func memberAt(t *testing.T, token mux.Token, id, leader string, all *[]member) (addr string) {
 	t.Helper()
 	lis := listen(t)
 	self := mux.Identity{ClusterID: token.ClusterID, NodeID: id, Key: token.Key}
-	var port *mux.TLS
-	if now {
-		port = withKeys(t)
-	}
+	port := withKeys(t)
 	m, err := mux.New(mux.Config{Listener: lis, Self: self, TLS: port})
 	if err != nil {
 		t.Fatal(err)
@@ -40,15 +40,11 @@ func memberAt(t *testing.T, token mux.Token, id, leader string, now bool, all *[
 		_ = stream.Write(down)
 	})
 	go accept(joins, func(conn net.Conn) {
-		if now {
-			(&mux.Dialer{Self: self, TLS: port}).DialBack(t.Context(), conn, "fast", func() string {
-				text, _ := json.Marshal(*all)
-				return string(text)
-			})
-		}
+		(&mux.Dialer{Self: self, TLS: port}).DialBack(t.Context(), conn, "fast", func() string {
+			text, _ := json.Marshal(*all)
+			return string(text)
+		})
 	})
-	api := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(*all) })}
-	go func() { _ = api.Serve(m.Listener(mux.HTTP)) }()
 	go func() { _ = m.Run(t.Context()) }()
 	return lis.Addr().String()
 }
@@ -84,6 +80,33 @@ func accept(lis net.Listener, serve func(net.Conn)) {
 	}
 }
 
+// TestJoinIsRefusedBesideAnOldNode, whether that node is the contact or another member.
+func TestJoinIsRefusedBesideAnOldNode(t *testing.T) {
+	token := mux.Token{ClusterID: "c-1", Key: mux.NewKey()}
+	ip := loopback.Reserve(t).IP(1)
+	oldAPI, err := net.Listen("tcp", ip+":7402")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer oldAPI.Close()
+	go http.Serve(oldAPI, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"schema":1,"level":6}`) }))
+	oldPort, err := net.Listen("tcp", ip+":7401")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer oldPort.Close()
+	go accept(oldPort, func(net.Conn) {})
+
+	_, atContact := Knock(t.Context(), ip, token.Encode(), time.Minute, func(string) {})
+	recent := memberAt(t, token, "n1-1", "", &[]member{{ID: "n2-1", Address: ip + ":7401", Status: "alive"}})
+	_, atMember := Meet(t.Context(), Newcomer{"n9", "127.0.0.1", "127.0.0.1:0"}, recent, token.Encode(), 0, func(string) {})
+	for _, err := range []error{atContact, atMember} {
+		if err == nil || !strings.Contains(err.Error(), "runs version 0.7") {
+			t.Errorf("got %v", err)
+		}
+	}
+}
+
 // TestMeet: a node that the others could not reach, or that could not reach the leader, is told so
 // before it joins, with the address and what to do.
 func TestMeet(t *testing.T) {
@@ -92,14 +115,14 @@ func TestMeet(t *testing.T) {
 	_, port, _ := net.SplitHostPort(free.Addr().String())
 	free.Close()
 	var all []member
-	leads := memberAt(t, token, "n1-1", "", true, &all)
-	follows := memberAt(t, token, "n2-1", leads, true, &[]member{})
-	lost := memberAt(t, token, "n3-1", "127.0.0.1:1", true, &[]member{})
-	waits := memberAt(t, token, "n4-1", "", true, &[]member{}) // it knows no nodes yet
-	older := memberAt(t, token, "n5-1", "", false, &all)
+	leads := memberAt(t, token, "n1-1", "", &all)
+	follows := memberAt(t, token, "n2-1", leads, &[]member{})
+	lost := memberAt(t, token, "n3-1", "127.0.0.1:1", &[]member{})
+	waits := memberAt(t, token, "n4-1", "", &[]member{}) // it knows no nodes yet
+	other := memberAt(t, token, "n5-1", "", &all)
 	right := Newcomer{Name: "n9", Bind: "127.0.0.1", Address: "127.0.0.1:" + port}
 	given := func(addr string) []member {
-		return []member{{ID: "n1-1", Name: "n1", Address: addr, Status: "alive"}, {ID: "n5-1", Name: "n5", Address: older, Status: "alive"}}
+		return []member{{ID: "n1-1", Name: "n1", Address: addr, Status: "alive"}, {ID: "n5-1", Name: "n5", Address: other, Status: "alive"}}
 	}
 	for _, tt := range []struct {
 		name, through string
@@ -112,12 +135,11 @@ func TestMeet(t *testing.T) {
 		{"no leader is known", waits, nil, right, "", ""},
 		{"the leader gives out another machine's address", leads, given("127.0.0.1:1"), right,
 			"n1 tells other nodes to reach it at 127.0.0.1:1, but this machine cannot (connection refused); start it with --advertise ", ""},
-		{"the leader has the address of another node", leads, given(older), right, "(node n5-1 answers at that address)", ""},
+		{"the leader has the address of another node", leads, given(other), right, "(node n5-1 answers at that address)", ""},
 		{"the leader has this machine's address", leads, given(right.Address), right, "(this machine has the same address)", ""},
 		{"the leader is not to be reached", lost, nil, right, "the leader tells other nodes to reach it at 127.0.0.1:1", ""},
 		{"this node gives out a wrong address", leads, given(leads), Newcomer{"n9", "127.0.0.1", "127.0.0.9:" + port},
 			"n1 cannot reach this node at 127.0.0.9:" + port + " (connection refused); give --advertise", ""},
-		{"an older leader does not connect back", older, given(leads), Newcomer{"n9", "127.0.0.1", "127.0.0.9:" + port}, "", ""},
 		{"another kind of address", leads, given(leads), Newcomer{"n9", "127.0.0.1", "[fd00::9]:" + port},
 			"n1 has the IPv4 address 127.0.0.1, and this node would have the IPv6 address fd00::9", ""},
 		{"the name is taken", leads, given(leads), Newcomer{"n5", "127.0.0.1", right.Address}, "", "the name n5 belongs to a node that is alive"},
@@ -127,7 +149,7 @@ func TestMeet(t *testing.T) {
 			all = tt.all
 			said := ""
 			profile, err := Meet(t.Context(), tt.who, tt.through, token.Encode(), 0, func(line string) { said += line })
-			if tt.through != older && profile != "fast" {
+			if profile != "fast" {
 				t.Errorf("the profile is %q", profile)
 			}
 			if tt.err == "" && err != nil || tt.err != "" && (err == nil || !strings.Contains(err.Error(), tt.err)) {

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"sync"
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/internal/operator/peerversion"
 	"github.com/selfware/selfware/node"
 )
 
@@ -31,6 +33,13 @@ func (r Report) CheckLost(ctx context.Context) error {
 		return err
 	}
 	d := mux.Dialer{Self: mux.Identity{ClusterID: t.ClusterID, NodeID: first.ID, Key: t.Key}, TLS: port}
+	var addrs []string
+	for _, v := range r.Missing {
+		addrs = append(addrs, v.Address)
+	}
+	if err := peerversion.Check(ctx, new(net.Dialer), peerversion.APIAddrs(addrs)); err != nil { // such a voter may not answer below
+		return fmt.Errorf("cannot recover: %w", err)
+	}
 	ctx, cancel := context.WithTimeout(ctx, voterTimeout)
 	defer cancel()
 	var wg sync.WaitGroup

@@ -52,7 +52,7 @@ func TestTheMajorityIsNotLost(t *testing.T) {
 	}
 	for i, want := range []string{"", "", "are still running"} {
 		if i > 0 {
-			answer(t, dirs[0], &r.Missing[i-1], nil)
+			answer(t, dirs[0], &r.Missing[i-1], new(mux.TLS))
 		}
 		err := r.CheckLost(t.Context())
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

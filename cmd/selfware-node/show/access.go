@@ -37,7 +37,4 @@ func Access(w io.Writer, all apitype.Grants, s Style) {
 	} else {
 		io.WriteString(w, "nobody has been given access yet: add a person or a program with `selfware-node access add NAME`\n")
 	}
-	if !all.Closed {
-		io.WriteString(w, "The API is open: anyone who can reach it has full access, even if they are not listed here.\n")
-	}
 }

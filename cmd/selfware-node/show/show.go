@@ -42,9 +42,6 @@ func StatusWith(w io.Writer, st apitype.Status, o view.Overview, s Style) {
 	if k.Undecided != "" {
 		fmt.Fprintf(w, "\n%s", s.colorize(red, Clean(k.Undecided)))
 	}
-	if k.Open && s.Person {
-		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "OPEN: anyone who can reach the API can run programs on every node; run `selfware-node secure` to require credentials"))
-	}
 	if k.Lock == apitype.Locked {
 		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "LOCKED: children that need secrets cannot start; run `selfware-node unlock` and enter the recovery code"))
 	}

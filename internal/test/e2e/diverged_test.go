@@ -40,10 +40,6 @@ func TestDivergedReplicaIsCopied(t *testing.T) {
 	c := &cluster{lab.StartCluster(t, lab.Config{Bin: withBugs(t), Nodes: 3})}
 	odd := c.Follower()
 	c.Kill(odd)
-	// Version 042555e marked such a data dir, and refused it for good.
-	if err := os.WriteFile(filepath.Join(odd.Dir, "poison"), []byte("this replica is not equal to the majority's\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
 	odd.Env = []string{bug.Variable + "=charge-twice"}
 	c.Start(odd)
 	c.settledWithAllVoters()

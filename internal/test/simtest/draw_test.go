@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/tree"
@@ -20,9 +19,6 @@ func draw(seed uint64) Plan {
 		Benign: seed%10 == 0, Upgrade: seed%3 == 1, Latency: 300 * time.Microsecond,
 		Safety:  r.between(60*time.Second, 120*time.Second).Round(time.Second),
 		Scripts: make(map[string]simproc.Script),
-	}
-	if p.Upgrade && seed%2 == 0 {
-		p.OldLevel = fsm.MaxLevel - 1
 	}
 	if r.odds(30) {
 		p.Snapshots = uint64(5 + r.IntN(30))

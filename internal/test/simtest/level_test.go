@@ -4,16 +4,17 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/release"
 )
 
 // raiseAfter is how long the cluster waits for somebody to go back.
 const raiseAfter = 5 * time.Second
 
 // maxLevel returns the newest level that the machine's build knows, or nil if it knows all. In an upgrade,
-// n1, n3 and so on begin with an older build.
+// n1, n3 and so on begin with the previous release.
 func (m *machine) maxLevel() *int {
 	if m.s.opt.upgrade && !m.twin && m.boots == 1 && m.name[len(m.name)-1]%2 == 1 {
-		return new(m.s.opt.oldLevel)
+		return new(release.PreviousLevel)
 	}
 	return nil
 }

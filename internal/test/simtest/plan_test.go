@@ -30,11 +30,9 @@ type Plan struct {
 	// Drift gives each machine a clock of its own. Fsync is how long a write may take.
 	Drift bool
 	Fsync time.Duration
-	// Upgrade: the cluster begins with builds that know level 0 only on some machines, and each
-	// gets the present one at its next start.
+	// Upgrade: the cluster begins with the previous release on some machines, and each
+	// gets the present build at its next start.
 	Upgrade bool `json:",omitempty"`
-	// OldLevel is the level that those builds know instead.
-	OldLevel int `json:",omitempty"`
 	// Ports: clients use one more tree through relays, under the faults and then under planned changes.
 	Ports bool `json:",omitempty"`
 	// Mirrors: the machines keep mirrored volumes, and a home is lost once more after the heal.
@@ -85,8 +83,8 @@ func (f Fault) String() string {
 
 func (p Plan) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "seed %d: %d nodes, %s, snapshots every %d, latency %v, loss %.2f, twice %.2f, late %.2f, repeats %.2f, drift %v, fsync %v, benign %v, upgrade %v from level %d, %v of faults\n",
-		p.Seed, p.Nodes, p.Profile, p.Snapshots, p.Latency, p.Loss, p.Twice, p.Late, p.Repeats, p.Drift, p.Fsync, p.Benign, p.Upgrade, p.OldLevel, p.Safety)
+	fmt.Fprintf(&b, "seed %d: %d nodes, %s, snapshots every %d, latency %v, loss %.2f, twice %.2f, late %.2f, repeats %.2f, drift %v, fsync %v, benign %v, upgrade %v, %v of faults\n",
+		p.Seed, p.Nodes, p.Profile, p.Snapshots, p.Latency, p.Loss, p.Twice, p.Late, p.Repeats, p.Drift, p.Fsync, p.Benign, p.Upgrade, p.Safety)
 	for _, t := range p.Trees {
 		fmt.Fprintf(&b, "tree %v\n", specAsText(t))
 		for _, path := range workers(t) {

@@ -65,20 +65,19 @@ func (s *sim) stopAll(gap time.Duration) {
 }
 
 // checkRestartOfAll stops all machines of a cluster at rest, and starts them together. Each child must return to its node,
-// unless the cluster had an older level, or a child has crashed meanwhile.
+// unless a child has crashed meanwhile.
 func (s *sim) checkRestartOfAll(f Fault, limit time.Duration) {
 	s.t.Helper()
 	if s.hasDepartures() { // those children would return to the nodes that they had before an earlier stop
 		time.Sleep(departureLifetime + departureLifetime/10) // the leader's clock may be slow
 		s.waitUntilSettled(limit)
 	}
-	before, crashes, level := s.nodesOfRunningWorkers(), s.oracle.crashes.Load(), 0
-	s.view(func(v fsm.View) { level = v.Level() })
+	before, crashes := s.nodesOfRunningWorkers(), s.oracle.crashes.Load()
 	s.stopAll(f.Gap)
 	time.Sleep(f.For)
 	s.bootAll()
 	s.waitUntilSettled(limit)
-	if level == fsm.MaxLevel && s.oracle.crashes.Load() == crashes {
+	if s.oracle.crashes.Load() == crashes {
 		s.expectSameNodes(before)
 	}
 }

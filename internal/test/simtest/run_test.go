@@ -34,7 +34,7 @@ type outcome struct {
 
 // runPlan carries out a plan in a bubble.
 func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
-	opt := options{seed: p.Seed, nodes: p.Nodes, profile: p.Profile, snapshots: p.Snapshots, upgrade: p.Upgrade, oldLevel: p.OldLevel, verbose: verbose,
+	opt := options{seed: p.Seed, nodes: p.Nodes, profile: p.Profile, snapshots: p.Snapshots, upgrade: p.Upgrade, verbose: verbose,
 		drift: p.Drift, repeats: p.Repeats, fsync: p.Fsync, stores: p.Mirrors, mirrors: p.Mirrors}
 	bubble(t, opt, func(s *sim) {
 		start := time.Now()

@@ -46,9 +46,8 @@ type options struct {
 	lacks func(machine string) bool
 	// shared: the children of each supervisor spend one window (scope: supervisor).
 	shared bool
-	// upgrade is Plan.Upgrade, and oldLevel is Plan.OldLevel.
-	upgrade  bool
-	oldLevel int
+	// upgrade is Plan.Upgrade.
+	upgrade bool
 	// stores gives each machine a real store in a temporary folder.
 	stores bool
 	// mirrors gives each machine modelled DRBD devices. It needs stores, which create the volumes and commit their moves.

@@ -10,8 +10,8 @@ import (
 	"github.com/selfware/selfware/keys"
 )
 
-// TestNewClusterServesOnlyAfterItsFirstEntry: an empty state has level 0 and an open API, so a leader that
-// served from it would refuse what needs a level, and would let anybody in.
+// TestNewClusterServesOnlyAfterItsFirstEntry: an empty state has level 0, so a leader that served from it
+// would follow old rules.
 func TestNewClusterServesOnlyAfterItsFirstEntry(t *testing.T) {
 	inLab(t, func(l *lab) {
 		l.disks["n1"] = raftstore.NewMem()
@@ -25,7 +25,7 @@ func TestNewClusterServesOnlyAfterItsFirstEntry(t *testing.T) {
 	})
 }
 
-// TestRequestsWaitForTheFirstKeys of a new cluster, and do not advise `secure`.
+// TestRequestsWaitForTheFirstKeys of a new cluster.
 func TestRequestsWaitForTheFirstKeys(t *testing.T) {
 	_, public := keys.NewRecovery()
 	for _, tt := range []struct {

@@ -1,0 +1,47 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/keys"
+)
+
+func rotateCommand() *cli.Command {
+	return &cli.Command{
+		Name: "rotate", Usage: "replace all keys of the cluster, including the join token",
+		Description: "   The old join token stops working. No child is restarted, and logins stay valid. A node that is down gets\n" +
+			"   the new keys when it comes back.",
+		Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
+			defer progress.Begin(ctx, "all nodes to receive the new keys").End()
+			return cl.Rotate(ctx)
+		}),
+	}
+}
+
+func recoveryCodeCommand() *cli.Command {
+	return &cli.Command{
+		Name: "recovery-code", Usage: "create the code that you need to restore secrets from a backup",
+		Description: "   Secrets are encrypted, also in the backups that `raft snapshot save` writes. If all machines are lost,\n" +
+			"   only the recovery code can decrypt them. The code is shown once and no node stores it, so keep it in a\n" +
+			"   safe place, separate from the backups. Each run creates a new code; older backups still need the older\n" +
+			"   code.",
+		Action: withClient(createRecoveryCode),
+	}
+}
+
+func createRecoveryCode(c *cli.Context, cl *client.Client) error {
+	code, public := keys.NewRecovery()
+	done, err := cl.SetRecovery(c.Context, public)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, code)
+	fmt.Fprintln(c.App.ErrWriter, done.Message)
+	return nil
+}
