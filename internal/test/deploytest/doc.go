@@ -49,7 +49,7 @@
 //	meanwhile=loss                   kill the node of a slow migration, and start it again
 //
 // With the word "late" in a commit or a loss, the team notices an outage only after 90 s. With "fix" in a commit, it
-// deploys the correction without first rolling back a halted update, or stopping a side service that holds up a rollback.
+// deploys the correction without first rolling back a halted update.
 // With "old" in any step, it uses the previous version's command.
 //
 // After each step, the application rewrites, empties and deletes files in its volumes, including tracked files.
