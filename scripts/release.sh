@@ -55,7 +55,7 @@ make_deb() {
 	printf 'selfware (%s) stable; urgency=medium\n\n  * Release %s.\n\n -- %s  %s\n' \
 		"$number" "$version" "$maintainer" "$(date -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$root/usr/share/doc/selfware/changelog.gz"
 	kib=$(find "$root" -type f -printf '%s\n' | awk '{ sum += int(($1 + 1023) / 1024) } END { print sum }')
-	install -D -m 755 -t "$root/DEBIAN" deploy/package/{postinst,prerm,postrm}
+	install -D -m 755 -t "$root/DEBIAN" deploy/package/{preinst,postinst,prerm,postrm}
 	{
 		cat deploy/package/control
 		printf 'Version: %s\nArchitecture: %s\nMaintainer: %s\nInstalled-Size: %s\n' "$number" "$arch" "$maintainer" "$kib"

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/test/need"
 )
 
@@ -47,6 +49,43 @@ func TestInstall(t *testing.T) {
 			if err != nil || !strings.Contains(string(text), "/usr/bin/selfware-node") || strings.Contains(string(text), "/usr/local") {
 				t.Errorf("%s (%v):\n%s", file, err, text)
 			}
+		}
+	}
+}
+
+// TestPackageRefusesOldReleases runs the package's preinst with scripts in place of systemctl and of the running node.
+func TestPackageRefusesOldReleases(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(checkout, "deploy/package/preinst"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	script := strings.NewReplacer("/run/systemd/system", ".", "/proc/", "./node-", "/exe", "").Replace(string(text))
+	versions := fmt.Sprintf(", and version %s works only with version %s or later", release.Name(release.Level), release.Name(release.PreviousLevel))
+	const previous = release.PreviousLevel
+	for _, test := range []struct {
+		nodeLevel, clusterLevel int
+		want                    string
+	}{
+		{previous, previous, ""},
+		{previous, 0, ""},
+		{release.Level, previous - 1, ""},
+		{previous, previous - 1, fmt.Sprint("the cluster of selfware-node.service is at level ", previous-1, versions)},
+		{previous - 1, previous - 1, "selfware-node.service runs version old" + versions},
+	} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			"systemctl": `case $3 in ExecReload) echo '{ path=/usr/bin/selfware-node ; argv[]=x upgrade --data /d ; }' ;; MainPID) echo 7 ;; *) echo selfware-node.service loaded ;; esac`,
+			"node-7": fmt.Sprintf(`case $* in version) echo old ;; 'version --json') echo '"level": %d,' ;; 'status --json --data /d') echo '"level": %d' ;; esac`,
+				test.nodeLevel, test.clusterLevel),
+		} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+text), 0o700); err != nil {
+				t.Fatal(err)
+			}
+		}
+		cmd := exec.Command("sh", "-c", script, "preinst", "upgrade")
+		cmd.Dir, cmd.Env = dir, []string{"PATH=" + dir + ":" + os.Getenv("PATH")}
+		if out, err := cmd.CombinedOutput(); (err == nil) != (test.want == "") || !strings.Contains(string(out), test.want) {
+			t.Errorf("%+v: got %v, %s", test, err, out)
 		}
 	}
 }

@@ -14,6 +14,7 @@ Summary: Supervisor of programs on a cluster
 License: MPL-2.0
 URL: https://github.com/selfware/selfware
 AutoReqProv: no
+Requires(pre): coreutils, grep
 Requires(post): /usr/sbin/groupadd, coreutils, grep
 Recommends: ca-certificates, (crun or runc), (catatonit or tini-static)
 Suggests: wireguard-go
@@ -28,6 +29,9 @@ Installing starts nothing, and upgrading restarts no supervised program.
 mkdir -p "$RPM_BUILD_ROOT"
 cp -a "$SELFWARE_ROOT/." "$RPM_BUILD_ROOT"
 mv "$RPM_BUILD_ROOT/usr/share/zsh/vendor-completions" "$RPM_BUILD_ROOT/usr/share/zsh/site-functions"
+
+%pre
+%include %{_sourcedir}/preinst
 
 %post
 %include %{_sourcedir}/postinst

@@ -92,7 +92,7 @@ func (o *Operator) installPackages(ctx context.Context, m *machine, names []stri
 	return nil
 }
 
-// adoptNodes starts the nodes that exist already, and upgrades those that cannot be reached through SSH.
+// adoptNodes starts the nodes that exist already.
 func (o *Operator) adoptNodes(ctx context.Context, p *addPlan) error {
 	for _, m := range selectMachines(p.machines, (*machine).hasNode) {
 		if m.isRunning() && m.startsAtBoot() {
@@ -102,7 +102,7 @@ func (o *Operator) adoptNodes(ctx context.Context, p *addPlan) error {
 			return err
 		}
 	}
-	return o.upgradeMachines(ctx, p.state.putLeaderLast(selectMachines(p.machines, (*machine).lacksTunnel)), p.files)
+	return nil
 }
 
 func (o *Operator) startNode(ctx context.Context, m *machine) error {

@@ -20,8 +20,6 @@ import (
 const (
 	// defaultPort is the first of the four ports of a new node.
 	defaultPort = 7400
-	// tunnelLevel is the level of the first version whose nodes can be reached through SSH.
-	tunnelLevel = 4
 	// maxBaseName leaves room for a number in the 48 characters of a node's name.
 	maxBaseName = 40
 )
@@ -62,9 +60,6 @@ type addPlan struct {
 	staysPublic  bool     // the node that changes its address has public ports, which must stay open
 }
 
-func (m *machine) lacksTunnel() bool   { return m.hasNode() && m.build.Level < tunnelLevel }
-func (m *machine) needsSelfware() bool { return m.isNew() || m.lacksTunnel() }
-
 // planAdd inspects the machines and makes all decisions. It changes nothing.
 func (o *Operator) planAdd(ctx context.Context, c Cluster, options AddOptions) (p *addPlan, err error) {
 	p = &addPlan{cluster: c, profile: options.Profile}
@@ -74,7 +69,7 @@ func (o *Operator) planAdd(ctx context.Context, c Cluster, options AddOptions) (
 			return nil, err
 		}
 		p.cluster.ID = cmp.Or(p.cluster.ID, m.node.Cluster)
-		if err := cmp.Or(p.checkMachine(m), options.checkExistingNode(m, c)); err != nil {
+		if err := cmp.Or(p.checkMachine(m), m.checkRelease(), options.checkExistingNode(m, c)); err != nil {
 			return nil, fmt.Errorf("cannot add %s: %w", host, err)
 		}
 		if err := o.findSSHAddresses(ctx, m); err != nil {
@@ -91,10 +86,15 @@ func (o *Operator) planAdd(ctx context.Context, c Cluster, options AddOptions) (
 		return nil, fmt.Errorf("cannot add %s: it belongs to another cluster, with %s; to extend that cluster, first run this command with only its machines",
 			p.seed.host, textutil.AndList(others))
 	}
+	if len(added) > 0 && p.state.checkLeader() == nil {
+		if err := cmp.Or(p.seed.checkRelease(), p.state.checkLevel()); err != nil {
+			return nil, fmt.Errorf("cannot add %s: %w", added[0].host, err)
+		}
+	}
 	if err := o.planAddressChange(ctx, p, options.Network); err != nil {
 		return nil, err
 	}
-	if p.files, err = o.Source.findPayloads(selectMachines(p.machines, (*machine).needsSelfware), p.state.Cluster.Level); err != nil {
+	if p.files, err = o.Source.findPayloads(added, p.state.Cluster.Level); err != nil {
 		return nil, err
 	}
 	p.chooseNames(added)
@@ -267,7 +267,7 @@ func (o *Operator) printAddPlan(p *addPlan) {
 	rows := [][]string{{"NODE", "SSH", "SYSTEM", "MEMORY", "NODES USE", "WILL INSTALL"}}
 	for _, m := range p.machines {
 		packages := slices.Concat(m.facts["missing"], m.facts["modules"])
-		if m.needsSelfware() && !p.files.forMachine(m).isInstalledOn(m) {
+		if m.isNew() && !p.files.forMachine(m).isInstalledOn(m) {
 			packages = slices.Insert(packages, 0, "selfware")
 		}
 		installs := cmp.Or(strings.Join(packages, " "), "nothing")
@@ -295,7 +295,6 @@ func (o *Operator) printAddPlan(p *addPlan) {
 	o.printForMachines(p.machines, func(m *machine) bool { return m.hasNode() && !m.isRunning() }, "", " will be started.")
 	o.printReservePlan(p.machines)
 	o.printEarlyOOMPlan(p.machines)
-	o.printForMachines(p.machines, (*machine).lacksTunnel, "", " will be upgraded, because a login through SSH needs that. Children keep running.")
 	o.printForMachines(p.machines, func(m *machine) bool { return m.needsAddress() && m.listensPrivately() },
 		"On ", ", ports with `publish` will be open only in the private network (see --publish). A `url` is public.")
 	o.printForMachines(p.machines, func(m *machine) bool { return m.needsAddress() && !m.listensPrivately() },

@@ -33,8 +33,9 @@ func TestAddContinuesInAnotherOrder(t *testing.T) {
 			return f.addHosts(ctx, "h1 h2 h3")
 		}, func(t *testing.T, f *fakeCluster) {
 			wantSuccess(t, f.addHosts(t.Context(), "h3 h2 h1"))
-			for _, m := range f.machines {
-				if !m.running || !m.hasPackages || m.build != newBuild || m.node.Bind != fmt.Sprint("10.0.0.", m.number) {
+			for i, m := range f.machines {
+				isUpgraded := m.build == newBuild
+				if !m.running || !m.hasPackages || isUpgraded != (i >= existing) || m.node.Bind != fmt.Sprint("10.0.0.", m.number) {
 					t.Errorf("after %q, the machine is %+v", f.changes, m)
 				}
 			}
@@ -59,7 +60,9 @@ func TestAddRefusesBeforeAnyChange(t *testing.T) {
 		"has left the cluster":                               func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.machines[0].extraFacts = "removed=yes" },
 		"has a node already":                                 func(f *fakeCluster, o *AddOptions) { f.setUpByHand(1); o.Publish = PublishPublic },
 		"leave out --profile":                                func(f *fakeCluster, o *AddOptions) { f.setUpByHand(1); o.Profile = "wan" },
-		"use a newer client":                                 func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.level = 5 },
+		"use a newer client":                                 func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.level = newBuild.Level + 1 },
+		"node web1 runs version 0.7":                         func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.machines[0].build.Level = 6 },
+		"the cluster is at level 6":                          func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.level = 6 },
 		"the same machine as h1":                             func(_ *fakeCluster, o *AddOptions) { o.Hosts = parseHosts("h1 root@h1") },
 		"node.json is damaged":                               func(f *fakeCluster, _ *AddOptions) { f.machines[2].extraFacts = "settings=" },
 		"uses port 7401":                                     func(f *fakeCluster, _ *AddOptions) { f.machines[2].extraFacts = "listener=LISTEN 0 5 *:7401 *:*" },

@@ -20,6 +20,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/network/ssh"
+	"github.com/selfware/selfware/internal/release"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 )
 
 var (
-	oldBuild, newBuild = build{"0.4.0", 3}, build{"0.5.0", 4}
+	oldBuild, newBuild = build{"0.4.0", release.PreviousLevel}, build{"0.5.0", release.Level}
 	errUnreachable     = &ssh.Error{Code: 255, Stderr: "Connection timed out"}
 )
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/network/ssh"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -54,6 +55,14 @@ func (m *machine) isWorkerNode() bool     { return keys.IsWorker(m.node.ID) }
 func (m *machine) startsAtBoot() bool     { return m.fact("UnitFileState") == "enabled" }
 func (m *machine) isRunning() bool {
 	return slices.Contains([]string{"active", "reloading"}, m.fact("ActiveState"))
+}
+
+// checkRelease returns an error if the machine has a node of a release that this one does not work with.
+func (m *machine) checkRelease() error {
+	if m.hasNode() && m.build.Version != "" && m.build.Level < release.PreviousLevel {
+		return &release.TooOldError{Who: "node " + m.node.Name, Level: m.build.Level}
+	}
+	return nil
 }
 
 func (o *Operator) inspectMachine(ctx context.Context, host ssh.Host) (*machine, error) {

@@ -31,6 +31,21 @@ func TestUpgradeWithHold(t *testing.T) {
 	})
 }
 
+func TestUpgradeRefusesOldReleases(t *testing.T) {
+	for want, prepare := range map[string]func(*fakeCluster){
+		"node web3 runs version 0.7":        func(f *fakeCluster) { f.machines[2].build.Level, f.level = 6, 6 },
+		"node web1 runs version 0.1 or 0.2": func(f *fakeCluster) { f.machines[0].build.Level, f.level = 0, 0 },
+		"the cluster is at level 6":         func(f *fakeCluster) { f.level = 6 },
+	} {
+		withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+			c := f.setUpByHand(3)
+			prepare(f)
+			wantText(t, fmt.Sprint(f.operator.Upgrade(t.Context(), c, false)), want, "upgrade --finish")
+			f.wantChanges("")
+		})
+	}
+}
+
 func TestRebootContinues(t *testing.T) {
 	var c Cluster
 	options := RebootOptions{IfNeeded: true, MayPause: true}

@@ -47,21 +47,28 @@ func (r scriptRoot) readFile(name string) string {
 }
 
 func TestInstallScript(t *testing.T) {
+	const printsLevel = `[ "$1" != version ] || exec echo '{"level": 7}'; `
 	for _, c := range []struct{ kind, program, wantOutput, wantBinary string }{
-		{"binary", "echo new", "(exit 0)", "echo new"},
+		{"binary", printsLevel + "echo new", "(exit 0)", "echo new"},
 		{"binary", "exit 1", "does not run on this machine", "previous"},
-		{"binary", `echo "$1 $2 failed"; [ "$1" = version ]`, "upgrade --hold failed\n(exit 1)", "previous"},
-		{"package", "echo new", "the reload failed\n(exit 1)", "previous"},
+		{"binary", printsLevel + `echo "$1 $2 failed"; exit 1`, "upgrade --hold failed\n(exit 1)", "previous"},
+		{"binary", "echo 0.1", "the binary is version 0.1; use version 0.8 or later\n(exit 1)", "previous"},
+		{"package", printsLevel + "echo new", "the reload failed\n(exit 1)", "previous"},
+		{"package", `[ "$2" ] && echo '{"level": 6}' || echo 0.7`, "the binary is version 0.7; use version 0.8 or later", "previous"},
 	} {
 		r, upload := newScriptRoot(t), "#!/bin/sh\n"+c.program
 		r.addProgram("apt-get", "echo new >bin/selfware-node; [ -e var/lib/selfware/hold-level ] && echo the reload failed")
+		r.addProgram("dpkg-deb", `cat "$2"`)
+		r.addProgram("tar", "cat")
 		binary, digest := writeFile(t, r.dir, "bin/selfware-node", "previous"), fmt.Sprintf("%x", sha256.Sum256([]byte(upload)))
 		wantText(t, r.runScript("upload", upload[:5], digest), "wrong checksum\n(exit 1)")
 		wantText(t, r.runScript("upload", upload, digest), "(exit 0)")
-		wantText(t, r.runScript("install", "", "5", digest, c.kind, binary, "644", "lib/unit", "%s $HOME"), c.wantOutput)
+		wantText(t, r.runScript("install", "", "5", digest, c.kind, binary, "7", "0.8", "644", "lib/unit", "%s $HOME"), c.wantOutput)
 		wantText(t, r.readFile("bin/selfware-node"), c.wantBinary)
 		if c.wantBinary != "previous" {
 			wantText(t, r.readFile("lib/unit"), "%s $HOME")
+		} else if _, err := os.Stat(filepath.Join(r.dir, "var/lib/selfware/hold-level")); err == nil {
+			t.Errorf("%q has left a hold", c.wantOutput)
 		}
 	}
 }

@@ -11,9 +11,11 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/selfware/selfware/deploy"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -205,7 +207,7 @@ func (o *Operator) installPayload(ctx context.Context, m *machine, p payload) er
 	case p.isPackage:
 		kind, binary = "package", packagedBinary
 	}
-	args := []string{o.timeoutSeconds(), p.digest, kind, binary}
+	args := []string{o.timeoutSeconds(), p.digest, kind, binary, strconv.Itoa(release.PreviousLevel), release.Name(release.PreviousLevel)}
 	if kind == "binary" {
 		args = append(args, listServiceFiles(binary)...)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -16,9 +17,6 @@ import (
 type nodeAnswer interface {
 	apitype.Status | []apitype.Volume | diagnosis
 }
-
-// volumesLevel is the first cluster level with volumes. Older versions lack the command.
-const volumesLevel = 2
 
 // clusterState is the state of a cluster, without the nodes that have left.
 type clusterState struct {
@@ -30,7 +28,7 @@ type clusterState struct {
 func (o *Operator) fetchState(ctx context.Context, m *machine) (s clusterState, err error) {
 	s.Status, err = decodeAnswer[apitype.Status](o.runNodeCommand(ctx, m, "status", "--json"))
 	s.Nodes = slices.DeleteFunc(s.Nodes, func(n apitype.NodeStatus) bool { return n.Status == "left" })
-	if err == nil && s.checkLeader() == nil && s.Cluster.Level >= volumesLevel {
+	if err == nil && s.checkLeader() == nil {
 		s.volumes, err = decodeAnswer[[]apitype.Volume](o.runNodeCommand(ctx, m, "volumes", "--json"))
 	}
 	return s, err
@@ -83,6 +81,14 @@ func (s clusterState) checkLeader() error {
 		return errors.New("the cluster has no leader")
 	case s.Cluster.Undecided != "":
 		return errors.New(s.Cluster.Undecided)
+	}
+	return nil
+}
+
+// checkLevel returns an error if the cluster may still have nodes that this release cannot run beside.
+func (s clusterState) checkLevel() error {
+	if s.Cluster.Level < release.PreviousLevel {
+		return &release.UnfinishedError{Level: s.Cluster.Level}
 	}
 	return nil
 }

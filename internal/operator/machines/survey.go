@@ -32,6 +32,11 @@ func (o *Operator) surveyCluster(ctx context.Context, c Cluster) (s survey, err 
 	if len(s.machines) == 0 {
 		return s, fmt.Errorf("cannot reach a running node of the cluster %s over SSH; name its machines with `selfware-node machines add HOST...`", c.nameOrID())
 	}
+	for _, m := range s.machines {
+		if err := m.checkRelease(); err != nil {
+			return s, fmt.Errorf("cannot begin: %w", err)
+		}
+	}
 	if s.state, err = o.fetchState(ctx, s.machines[0]); err != nil {
 		return s, fmt.Errorf("cannot read the state of the cluster: %w", err)
 	}

@@ -17,6 +17,9 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 	if err != nil {
 		return err
 	}
+	if err := s.state.checkLevel(); err != nil {
+		return fmt.Errorf("cannot begin: %w", err)
+	}
 	if i := slices.IndexFunc(s.machines, s.isRebooting); i >= 0 {
 		return fmt.Errorf("cannot begin: the reboot of %s is not finished; wait for it, or run `selfware-node machines reboot --if-needed`", s.machines[i].node.Name)
 	}
