@@ -53,7 +53,6 @@ type Agent struct {
 	lastImmediateRedial time.Time // when the agent last redialed without a pause
 	timer               *time.Timer
 	returns             atomic.Bool  // set by Return, before the ctx of Run ends
-	downgrades          atomic.Bool  // set by PrepareDowngrade
 	stopping            bool         // the node is stopping, and its children are exiting
 	health              *link.Health // the node's health; nil if unknown
 	// introduce asks for a new session, because the description of the node has changed.
@@ -281,8 +280,6 @@ func (a *Agent) onEvent(e Event) {
 		switch {
 		case e.Fenced || l.fenced:
 			exit.Type, exit.Detail = tree.EventFenced, sanitizeText("the lease of its node ran out: "+exit.Detail)
-		case e.Requested && !l.stopping && a.downgrades.Load(): // this type of event does not count as a restart
-			exit.Type, exit.Detail = tree.EventFenced, "the node is downgraded to a version that cannot use the container's network"
 		case exit.Unfit && l.function:
 			exit.Type, exit.Unfit = tree.EventFenced, false
 		}
@@ -379,7 +376,7 @@ func (a *Agent) performAction(e *entry, act action) {
 		}
 		return
 	}
-	if (act.verb == doStart || act.verb == doRestart) && a.mustNotStart(e.findOrder(act.epoch)) {
+	if (act.verb == doStart || act.verb == doRestart) && a.stopping {
 		return
 	}
 	switch act.verb {

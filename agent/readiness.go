@@ -39,7 +39,7 @@ func (a *Agent) reportReadiness(e *entry, l *life) {
 }
 
 // reportReadinessAgain reports the lives that are not ready, and those whose readiness has changed while
-// there was no session. A cluster below level 2 has dropped the earlier reports.
+// there was no session.
 func (a *Agent) reportReadinessAgain() {
 	for _, path := range slices.Sorted(maps.Keys(a.table.children)) {
 		e := a.table.children[path]

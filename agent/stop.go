@@ -19,16 +19,6 @@ import (
 // them over.
 func (a *Agent) stopsChildrenOnExit() bool { return a.cfg.End != nil && !a.returns.Load() }
 
-// PrepareDowngrade announces that the caller stops the containers in the node's router, and then ends the agent. Their
-// exits do not count as restarts, and the next agent starts them again. Any goroutine may call it.
-func (a *Agent) PrepareDowngrade() { a.downgrades.Store(true) }
-
-// mustNotStart reports whether an order must be left to another node or to the next agent. o may be nil.
-func (a *Agent) mustNotStart(o *order) bool {
-	isContainer := o != nil && o.program != nil && o.program.Container != nil
-	return a.stopping || a.downgrades.Load() && isContainer && !o.program.Container.HostNetwork
-}
-
 // stopChildren stops all children, and reports their ends meanwhile.
 func (a *Agent) stopChildren(ctx context.Context) {
 	a.stopping = true

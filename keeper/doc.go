@@ -57,7 +57,7 @@
 //     kernel has just evicted despite the lock (package memlock).
 //   - A file system hangs during exec: all forks and upgrades wait, and so does garbage collection.
 //
-// For upgrades, see upgrade.go. For children that run in containers, see container.go.
+// For upgrades, see upgrade.go and releases.go. For children that run in containers, see container.go.
 //
 // # How it is tested
 //

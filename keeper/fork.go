@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/process/priority"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
@@ -199,6 +200,7 @@ func (k *Keeper) forkAgent() error {
 	k.procs.agentStatus = nil
 	k.procs.agentRan = false
 	k.procs.lastWord = ""
+	k.procs.isNewRelease = k.isOnTrial() && k.upgrade.formerLevel < release.Level
 	k.procs.mu.Unlock()
 	k.serveAgent(ours) // before the fork, so that the agent gets the table of leases even if the keeper is frozen then
 	k.forking.Lock()

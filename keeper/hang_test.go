@@ -97,7 +97,7 @@ func TestRegressionFenceWhileUpgradeHangs(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if _, err := conn.Write([]byte("upgrade 1 " + path + "\n")); err != nil {
+	if _, err := conn.Write([]byte("upgrade 4 " + k.writeBinaryThatBecomes(path) + "\n")); err != nil {
 		t.Fatal(err)
 	}
 	k.word("yields")

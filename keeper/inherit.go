@@ -39,7 +39,7 @@ func Inherited() (words []string, ok bool, err error) {
 	if err := json.NewDecoder(in).Decode(s); err != nil {
 		return nil, true, fmt.Errorf("cannot take over as keeper: state of version %d: %w", s.Version, err)
 	}
-	if newestCommonVersion(strconv.Itoa(s.Version)) == 0 {
+	if s.Version != stateVersion {
 		return nil, true, fmt.Errorf("cannot take over as keeper: this binary cannot read a state of version %d", s.Version)
 	}
 	keepOpenOnExec(s.listDescriptors(fd), false)
@@ -67,7 +67,7 @@ func (k *Keeper) inheritChildren(s *state) map[int]uint64 {
 	for _, c := range s.Lives {
 		now := &proc{
 			key: c.Key, pid: c.PID, start: c.Start, forked: c.Born, exclusive: c.Exclusive, note: c.Note, kept: k.procs.files.add(c.Kept...),
-			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.restoreFamily(),
+			group: c.Group, ended: c.Ended, fenced: c.Fenced, status: unix.WaitStatus(c.Status), left: c.Left, oom: c.OOM, family: c.Family,
 		}
 		k.procs.addProcess(now)
 		if !now.ended {

@@ -229,7 +229,6 @@ func (k *Keeper) mainLoop(ctx context.Context) int {
 	for {
 		k.doWork()
 		k.ensureWatcher()
-		k.cancelRefusedDowngrade()
 		if k.heap.collectIfLarge() {
 			k.relockMemory()
 		}
@@ -316,9 +315,7 @@ func (k *Keeper) killLeftovers() {
 }
 
 // Over is the exit code of an agent that must not be started again, and whose children must not keep
-// running, because its node has left the cluster. Agents of earlier versions also use it when the state
-// in their data dir differs from that of other nodes. After a failed upgrade, such an agent may run
-// under this keeper.
+// running, because its node has left the cluster.
 const Over = 44
 
 // checkAgent checks whether the agent has reported Running or has exited, and reacts to that. If the
@@ -358,7 +355,7 @@ func (k *Keeper) onAgentExit(status unix.WaitStatus, ran, ever bool) (code int, 
 		k.performUpgrade()
 		k.due.Reset(0) // the exec has failed, so this binary needs an agent
 	case k.isOnTrial() && code != Over && (code != 0 || !ran):
-		k.rollBack(k.describeAgentExit(status))
+		k.rollBack("the new agent " + k.describeAgentExit(status))
 		k.scheduleAgentRestart(status) // the rollback has failed
 	case k.ending && code != Over && k.procs.signalAll(0) > 0:
 		k.advanceStop() // the agent has not stopped all children
@@ -421,6 +418,7 @@ func (k *Keeper) onTimer() {
 }
 
 func (k *Keeper) startAgent() {
+	k.rollBackIfFormerIsTooOld()
 	k.agentStarted = time.Now()
 	err := k.forkAgent()
 	if err != nil {
@@ -430,7 +428,7 @@ func (k *Keeper) startAgent() {
 		k.due.Reset(trialTime)
 	}
 	if err != nil && k.isOnTrial() {
-		k.rollBack(fmt.Sprintf("cannot be started: %v", err))
+		k.rollBack(fmt.Sprintf("the new agent cannot be started: %v", err))
 	}
 }
 

@@ -37,6 +37,7 @@ func init() { runtime.LockOSThread() } // a keeper runs on the main thread
 // TestMain makes the test binary serve as keeper, as agent and as child.
 func TestMain(m *testing.M) {
 	keeper.MaybeAnswer()
+	maybePrintLevel()
 	if fd, ok := keeper.Connection(); ok {
 		os.Exit(agentMain(fd, os.Args[1:]))
 	}
@@ -178,9 +179,6 @@ func (a *agent) listen(what string) {
 				a.setDeadlineIn(soon)
 				a.spawnWhileCloseHangs()
 			}
-			if what == "router-crashes" {
-				a.end <- 3
-			}
 		case wire.Failed:
 			fmt.Println("failed", m.Key, m.Number)
 		case wire.Exited:
@@ -188,8 +186,8 @@ func (a *agent) listen(what string) {
 			fmt.Println("exited", m.Key, m.Number, m.Fenced)
 		case wire.Stored:
 			fmt.Println("stored", m.Key)
-		case wire.Downgrade:
-			a.answerDowngrade()
+		case wire.NewRelease:
+			fmt.Println("new-release")
 		case wire.Yield:
 			if what == "leased" {
 				a.setDeadlineIn(soon)
@@ -220,8 +218,6 @@ func (a *agent) begin(what string) {
 				a.spawn(key, i%2 == 1, "/proc/self/exe", "echo", filepath.Join(a.dir, key))
 			}
 		}
-	case "router", "router-crashes":
-		a.startRouter()
 	case "sleepers":
 		for i := range n {
 			if key := strconv.Itoa(i); a.lives[key] == 0 {

@@ -221,12 +221,9 @@ func TestFailedExecKeepsFileLimits(t *testing.T) {
 	k := keepVia(t, "prlimit --nofile=256:1024", "sleepers:1")
 	pid, child := k.cmd.Process.Pid, k.pid("spawned")
 	limit, name := limitOf(t, pid, "Max open files"), read(t, "/proc/"+strconv.Itoa(pid)+"/comm")
-	damaged := filepath.Join(k.dir, "damaged")
-	if err := os.WriteFile(damaged, []byte("no program"), 0o755); err != nil {
-		t.Fatal(err)
-	}
 	for range 2 {
-		if got := k.answer(k.ask("upgrade 3 " + damaged)); got != "cannot execute "+damaged+": exec format error; the node keeps running the current binary" {
+		damaged := k.writeUnexecutable()
+		if got := k.answer(k.ask("upgrade 4 " + damaged)); got != "cannot execute "+damaged+": exec format error; the node keeps running the current binary" {
 			t.Errorf("got %q", got)
 		}
 		if got := limitOf(t, pid, "Max open files"); got != limit {
@@ -270,7 +267,7 @@ func TestFenceWhileDataDirHangsAfterUpgrade(t *testing.T) {
 	k := keep(t, t.TempDir(), "leased")
 	child := k.pid("spawned")
 	replaceByPipe(t, filepath.Join(k.dir, "run", "lives.new"))
-	k.ask("upgrade 3 " + next)
+	k.ask("upgrade 4 " + next)
 	eventually(t, "the new binary runs", func() bool {
 		exe, _ := os.Readlink("/proc/" + strconv.Itoa(k.cmd.Process.Pid) + "/exe")
 		return exe == next

@@ -76,15 +76,15 @@ type processTable struct {
 	unrecorded []*proc // ended, but not yet in leftover.Record
 	handovers  []handover
 
-	conn        *wire.Conn       // to the agent; nil if there is none
-	watcher     int              // its pid; 0 = none
-	agent       int              // its pid; 0 = none
-	agentStatus *unix.WaitStatus // how the agent exited, until checkAgent handles that
-	agentRan    bool             // the current agent has sent Running
-	anyAgentRan bool             // any agent has sent Running
-	refusal     string           // from a wire.Refuse that the main thread has not handled yet
-	lastWord    string           // the agent's reason for exiting, from wire.LastWord
-	stopTime    time.Duration    // from wire.StopTime; 0 = no agent has sent it
+	conn         *wire.Conn       // to the agent; nil if there is none
+	watcher      int              // its pid; 0 = none
+	agent        int              // its pid; 0 = none
+	agentStatus  *unix.WaitStatus // how the agent exited, until checkAgent handles that
+	agentRan     bool             // the current agent has sent Running
+	anyAgentRan  bool             // any agent has sent Running
+	isNewRelease bool             // the current agent gets wire.NewRelease
+	lastWord     string           // the agent's reason for exiting, from wire.LastWord
+	stopTime     time.Duration    // from wire.StopTime; 0 = no agent has sent it
 }
 
 func newProcs() (*processTable, error) {
@@ -239,6 +239,9 @@ func (l *processTable) sendToAgent(m *wire.Message) {
 // caller holds mu.
 func (l *processTable) sendAttachReply(cgroups string, stopTime time.Duration, sent func()) {
 	l.sendToAgent(&wire.Message{Op: wire.Welcome, PID: unix.Getpid(), Key: l.marker, Number: int64(stopTime), Cgroup: cgroups})
+	if l.isNewRelease {
+		l.sendToAgent(&wire.Message{Op: wire.NewRelease})
+	}
 	for _, c := range l.byKey {
 		l.sendToAgent(&wire.Message{
 			Op: wire.Life, Key: c.key, PID: c.pid, Start: c.start, Number: int64(c.forked),

@@ -138,9 +138,6 @@ func (k *Keeper) applyMessage(m *wire.Message, files []*storedFile) (unused []*s
 		l.stopTime = time.Duration(m.Number)
 	case wire.Status:
 		k.manager.setStatus(string(m.Note))
-	case wire.Refuse:
-		l.refusal = string(m.Note[:min(len(m.Note), maxLastWord)])
-		wait.Wake(k.wake)
 	case wire.LastWord:
 		l.lastWord = string(m.Note[:min(len(m.Note), maxLastWord)])
 	}

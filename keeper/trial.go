@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -21,9 +22,18 @@ var trialTime = 10 * time.Second
 // apply a log entry, or fails with a peer, that shows within this time.
 const proofTime = time.Second
 
+// rolledBack is part of the answer to an upgrade that was rolled back. The command of another release reads it.
+const rolledBack = "the node was rolled back to the previous binary"
+
+// WasRolledBack reports whether an error of Upgrade says that the node runs its previous binary again.
+func WasRolledBack(err error) bool { return err != nil && strings.Contains(err.Error(), rolledBack) }
+
+// formerPath returns a path by which this process can execute the previous binary.
+func (r *upgradeRequest) formerPath() string { return "/proc/self/fd/" + strconv.Itoa(r.former) }
+
 // restoreRequest returns the upgrade request that led to this state.
 func (s *state) restoreRequest() *upgradeRequest {
-	r := &upgradeRequest{version: s.Version, former: s.Former, failed: s.Failed, outcome: s.Outcome}
+	r := &upgradeRequest{former: s.Former, failed: s.Failed, outcome: s.Outcome}
 	if s.Reply != 0 {
 		file := os.NewFile(uintptr(s.Reply), "request")
 		defer file.Close()
@@ -84,13 +94,12 @@ func (k *Keeper) describeAgentExit(s unix.WaitStatus) string {
 	return "exited: " + describeWaitStatus(s)
 }
 
-// rollBack executes the previous binary, which starts its own agent. It returns only if that fails.
-func (k *Keeper) rollBack(why string) {
-	failed := "the new agent " + why
+// rollBack executes the previous binary, which starts its own agent. It returns only if that fails. failed is the reason.
+func (k *Keeper) rollBack(failed string) {
 	k.log.Error("rolling back to the previous binary: " + failed)
 	r := k.upgrade
 	files := fileLimit()
-	err := k.execWithState("/proc/self/fd/"+strconv.Itoa(r.former), &state{Version: r.version, Failed: failed})
+	err := k.execWithState(r.formerPath(), &state{Failed: failed})
 	k.log.Error("cannot execute the previous binary; continuing with the new binary", "err", err)
 	err = fmt.Errorf("%s; the rollback failed, because the previous binary cannot be executed: %w", failed, err)
 	k.restoreFileLimit(files, err)
@@ -109,11 +118,8 @@ func (k *Keeper) finishUpgrade(err error) {
 	if r.former != 0 {
 		unix.Close(r.former)
 	}
-	if err != nil && r.version == 1 {
-		err = fmt.Errorf("%w; the previous binary does not support a rollback, so the node keeps trying to start the new agent", err)
-	}
 	if r.failed != "" {
-		now := fmt.Sprintf("%s; the node was rolled back to the previous binary (%s)", r.failed, k.cfg.Version)
+		now := fmt.Sprintf("%s; %s (%s)", r.failed, rolledBack, k.cfg.Version)
 		if err != nil {
 			now += ", but after the rollback " + err.Error()
 		}

@@ -67,7 +67,7 @@ func TestRollbackWithoutCaller(t *testing.T) {
 	if err := os.Remove(former); err != nil {
 		t.Fatal(err)
 	}
-	k.ask("upgrade 2 " + copyAs(t, actsAs+"fails")).Close()
+	k.ask("upgrade 4 " + copyAs(t, actsAs+"fails")).Close()
 	k.word("agent")
 	k.word("agent")
 	k.adopted(all)
@@ -133,7 +133,7 @@ func TestRollbackOfOverwrittenFile(t *testing.T) {
 	k.word("agent")
 	child := k.pid("spawned")
 	next := copyAs(t, actsAs+"hangs")
-	conn := k.ask("upgrade 2 " + next)
+	conn := k.ask("upgrade 4 " + next)
 	k.word("agent")
 	// The keeper has killed the previous watcher, but the file is busy until that process has exited.
 	poll.NoError(t, "the previous binary is overwritten", func() error { return os.WriteFile(former, []byte("no program"), 0o755) })
@@ -147,29 +147,6 @@ func TestRollbackOfOverwrittenFile(t *testing.T) {
 	k.runsAs(next)
 }
 
-// TestUpgradeFromVersion1: a keeper of that version passes no descriptor of itself on, so there is
-// no rollback. The new binary goes on, and the answer says why.
-func TestUpgradeFromVersion1(t *testing.T) {
-	k := keep(t, t.TempDir(), "children:4")
-	all := k.children(4)
-	next := copyAs(t, actsAs+"fails")
-	if got := k.answer(k.ask("upgrade 1 " + next)); !strings.HasPrefix(got, "the agent exited: exit code 7: no such format; the previous binary does not support a rollback") {
-		t.Errorf("got %q", got)
-	}
-	k.runsAs(next)
-	if n := leaked(t, k.cmd.Process.Pid); n > 0 {
-		t.Errorf("%d descriptors of the upgrade are left", n)
-	}
-	k.undisturbed(all)
-	next = copyOfMe(t)
-	if got := k.answer(k.ask("upgrade 1 " + next)); got != "done" {
-		t.Errorf("got %q", got)
-	}
-	k.adopted(all)
-	k.undisturbed(all)
-	k.runsAs(next)
-}
-
 // TestEndOnTrial: during a trial the node is told to end, or the new agent says that it has ended.
 // The node ends, and does not roll back.
 func TestEndOnTrial(t *testing.T) {
@@ -177,7 +154,7 @@ func TestEndOnTrial(t *testing.T) {
 		k := keep(t, t.TempDir(), "children:2")
 		k.word("agent")
 		k.children(2)
-		conn := k.ask("upgrade 2 " + copyAs(t, actsAs+what))
+		conn := k.ask("upgrade 4 " + copyAs(t, actsAs+what))
 		k.word("agent")
 		if what == "hangs" {
 			kill(t, k.cmd.Process.Pid, unix.SIGTERM)

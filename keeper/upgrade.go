@@ -8,12 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -29,26 +27,24 @@ import (
 // An upgrade replaces the binary of the keeper and of its agent. The keeper's process stays, and so do
 // its children:
 //
-//  1. Upgrade asks the new binary which versions of state it reads, and sends a request to Socket.
+//  1. Upgrade asks the new binary which versions of state it reads, and sends a request to Socket. The
+//     keeper refuses a binary that is too old (releases.go).
 //  2. The keeper tells the agent to exit without stopping its children.
 //  3. The main thread writes the state to a memory file and executes the new binary, which reads it.
 //  4. The new binary is on trial (trial.go): its agent must run within trialTime, and then keep running
 //     for proofTime. Otherwise the keeper rolls back: it executes the previous binary with the current
 //     state. It has kept a descriptor of that binary, whose file may be gone by then.
 //
-// After that, agents are restarted as usual until one keeps running: there is no second rollback. A
-// keeper with state version 1 passes no descriptor on, so no rollback to it is possible.
-//
-// Before a binary without a router runs, the router's containers end (downgrade.go).
+// After that, agents are restarted as usual until one keeps running: there is no second rollback.
 //
 // If the new binary cannot be executed, the keeper continues with its own binary (see restoreFileLimit).
 // If the new binary crashes before it has read the state, the keeper is dead, and so are its children.
 
 const (
-	// stateVersions are the versions of state that this binary reads and writes. It prints them
+	// stateVersion is the version of state that this binary reads and writes. It prints the version
 	// when it is started with versionWord.
-	stateVersions = "1,2,3,4"
-	versionWord   = "__selfware_keeper_versions"
+	stateVersion = 4
+	versionWord  = "__selfware_keeper_versions"
 	// replyTimeout limits the wait for another binary to print its versions, and for a keeper to answer.
 	// yieldTime is how long an agent may take to exit without its children. upgradeTime limits a whole
 	// upgrade.
@@ -64,10 +60,10 @@ const (
 func Socket(dir string) string { return filepath.Join(dir, "keeper.sock") }
 
 // MaybeAnswer must be called first in main. If a keeper started this process only to ask for its
-// stateVersions, or as its watcher, it does that work and exits.
+// stateVersion, or as its watcher, it does that work and exits.
 func MaybeAnswer() {
 	if len(os.Args) == 2 && os.Args[1] == versionWord {
-		fmt.Println("selfware-keeper", stateVersions)
+		fmt.Printf("selfware-keeper %d,%s\n", stateVersion, adviceForOldKeepers())
 		os.Exit(0)
 	}
 	killLeftoversIfWatcher(os.Args)
@@ -77,45 +73,39 @@ func MaybeAnswer() {
 // agent of that binary has proved itself, or the keeper has rolled back. If it returns an error,
 // nothing has changed, unless the error says so.
 func Upgrade(dir, binary string) error {
-	answer, err := sendUpgradeRequest(dir, "upgrade", binary)
-	if err == nil && answer != "done" {
-		err = errors.New("cannot upgrade: " + answer)
-	}
-	return err
-}
-
-// sendUpgradeRequest sends the keeper of a data dir a request about a binary, and returns the line that it answers.
-func sendUpgradeRequest(dir, verb, binary string) (string, error) {
 	path, err := filepath.Abs(binary)
 	if err == nil {
 		path, err = filepath.EvalSymlinks(path)
 	}
 	if err != nil {
-		return "", fmt.Errorf("cannot upgrade: %w", err)
+		return fmt.Errorf("cannot upgrade: %w", err)
 	}
 	versions, err := queryStateVersions(path)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return "", fmt.Errorf("cannot upgrade: %s did not answer within %v; if this machine or its disk is busy, try again later", path, replyTimeout)
+		return fmt.Errorf("cannot upgrade: %s did not answer within %v; if this machine or its disk is busy, try again later", path, replyTimeout)
 	}
 	if err != nil {
-		return "", fmt.Errorf("cannot upgrade: %s is not a selfware binary that supports upgrades: %w", path, err)
+		return fmt.Errorf("cannot upgrade: %s is not a selfware binary that supports upgrades: %w", path, err)
 	}
 	preloadBinary(path)
 	conn, err := net.Dial("unix", Socket(dir))
 	if err != nil {
-		return "", fmt.Errorf("cannot upgrade: no node is running in %s: %w", dir, err)
+		return fmt.Errorf("cannot upgrade: no node is running in %s: %w", dir, err)
 	}
 	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(routerRemovalTime + upgradeTime + replyTimeout))
-	fmt.Fprintf(conn, "%s %s %s\n", verb, versions, path)
+	conn.SetDeadline(time.Now().Add(upgradeTime + 3*replyTimeout)) // both binaries may ask the other for its level
+	fmt.Fprintf(conn, "upgrade %s %s\n", versions, path)
 	answer, err := bufio.NewReader(conn).ReadString('\n')
-	if err != nil {
-		return "", fmt.Errorf("cannot tell whether the upgrade succeeded: the keeper did not answer: %w", err)
+	switch {
+	case err != nil:
+		return fmt.Errorf("cannot tell whether the upgrade succeeded: the keeper did not answer: %w", err)
+	case answer != "done\n":
+		return errors.New("cannot upgrade: " + strings.TrimSpace(answer))
 	}
-	return strings.TrimSpace(answer), nil
+	return nil
 }
 
-// queryStateVersions asks a binary for its stateVersions.
+// queryStateVersions asks a binary which versions of state it reads. The answer is a list with commas.
 func queryStateVersions(path string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), replyTimeout)
 	defer cancel()
@@ -133,16 +123,16 @@ func queryStateVersions(path string) (string, error) {
 // upgradeRequest is an upgrade from its request to its answer. It survives the change of binaries. Only
 // the main thread uses it.
 type upgradeRequest struct {
-	conn    *net.UnixConn // nil if it was lost
-	version int           // of the state that is passed on
+	conn *net.UnixConn // nil if it was lost
 	// In the previous binary:
 	path     string // of the new binary
+	versions string // of the state that it reads
 	yielding bool   // the agent was told to yield
-	preview  bool   // the request only asks which containers would restart
 	// In the new binary:
-	former int  // a descriptor of the previous binary, for a rollback; 0 = none
-	runs   bool // the new agent has sent Running
-	late   bool // the new agent did not send Running in time
+	former      int  // a descriptor of the previous binary, for a rollback; 0 = none
+	formerLevel int  // of the previous binary; 0 if it has not answered
+	runs        bool // the new agent has sent Running
+	late        bool // the new agent did not send Running in time
 	// In the previous binary, after a rollback: the reason for the rollback.
 	failed string
 	// In a binary that has executed itself after a failed exec: the answer.
@@ -185,10 +175,6 @@ func (k *Keeper) acceptUpgrades() {
 				(&upgradeRequest{conn: conn}).sendReply(err)
 				continue
 			}
-			if r.preview {
-				k.answerPreview(r)
-				continue
-			}
 			select {
 			case k.requests <- r:
 			case <-time.After(replyTimeout):
@@ -205,24 +191,10 @@ func readUpgradeRequest(conn *net.UnixConn) (*upgradeRequest, error) {
 		return nil, err
 	}
 	w := strings.SplitN(strings.TrimSpace(line), " ", 3)
-	if len(w) != 3 || w[0] != "upgrade" && w[0] != previewVerb || !filepath.IsAbs(w[2]) {
+	if len(w) != 3 || w[0] != "upgrade" || !filepath.IsAbs(w[2]) {
 		return nil, fmt.Errorf("the keeper does not understand %q", line)
 	}
-	version := newestCommonVersion(w[1])
-	if version == 0 {
-		return nil, fmt.Errorf("%s reads states of version %s, this keeper writes %s", w[2], w[1], stateVersions)
-	}
-	return &upgradeRequest{conn: conn, path: w[2], version: version, preview: w[0] == previewVerb}, unix.Access(w[2], unix.X_OK)
-}
-
-// newestCommonVersion returns the newest state version that both binaries know, or 0.
-func newestCommonVersion(theirs string) (version int) {
-	for ours := range strings.SplitSeq(stateVersions, ",") {
-		if slices.Contains(strings.Split(theirs, ","), ours) {
-			version, _ = strconv.Atoi(ours)
-		}
-	}
-	return version
+	return &upgradeRequest{conn: conn, path: w[2], versions: w[1]}, unix.Access(w[2], unix.X_OK)
 }
 
 // beginUpgrade asks the agent to exit and leave the children running. Without an agent, it executes the
@@ -232,22 +204,23 @@ func (k *Keeper) beginUpgrade(r *upgradeRequest) {
 		r.sendReply(errors.New("another upgrade is in progress, or the node is stopping"))
 		return
 	}
+	if err := k.checkNextBinary(r); err != nil {
+		k.log.Warn("refusing an upgrade", "why", err)
+		r.sendReply(err)
+		return
+	}
 	k.upgrade = r
 	r.yielding = true
 	k.log.Info("upgrading", "binary", r.path)
 	k.procs.lock()
 	alive := k.procs.agent != 0
-	request, limit := &wire.Message{Op: wire.Yield}, yieldTime
-	if k.procs.losesRouter(r.version) {
-		request, limit = &wire.Message{Op: wire.Downgrade, Number: int64(containerStopTime)}, routerRemovalTime+yieldTime
-	}
-	k.procs.sendToAgent(request)
+	k.procs.sendToAgent(&wire.Message{Op: wire.Yield})
 	k.procs.mu.Unlock()
 	if !alive {
 		k.performUpgrade()
 		return
 	}
-	k.due.Reset(limit)
+	k.due.Reset(yieldTime)
 }
 
 // state is what a binary passes to the next binary, as JSON in a memory file. So the names of its fields
@@ -264,7 +237,6 @@ type state struct {
 	Reply   int // the connection of the client that asked for the upgrade; 0 = none
 	Watcher int // its pid; 0 = none
 
-	// Since version 2, which closes Former on exec.
 	Former int    // a descriptor of the binary that wrote this, for a rollback; 0 = none
 	Failed string // if this is a rollback, its reason
 
@@ -286,18 +258,6 @@ type lifeState struct {
 	OOM           *wire.OOM `json:",omitempty"`
 	Left          string    `json:",omitempty"`
 	Family        family
-}
-
-// restoreFamily returns Family. If the state comes from a keeper that tracked only one process for each
-// child, it builds the family from that process.
-func (c *lifeState) restoreFamily() family {
-	if c.Family.First != 0 {
-		return c.Family
-	}
-	if e := parseStopSettings(c.Key, c.Note); e.StopAt != 0 {
-		return family{First: c.PID, StopSig: e.StopSig, Signalled: []int{c.PID}}
-	}
-	return family{First: c.PID}
 }
 
 // performUpgrade executes the new binary in this process, which keeps its children. It returns only if
@@ -331,31 +291,25 @@ func (k *Keeper) restoreFileLimit(before unix.Rlimit, outcome error) {
 	if fileLimit() == before {
 		return
 	}
-	err := k.execWithState("/proc/self/exe", &state{Version: newestCommonVersion(stateVersions), Outcome: outcome.Error()})
+	err := k.execWithState("/proc/self/exe", &state{Outcome: outcome.Error()})
 	_ = unix.Setrlimit(unix.RLIMIT_NOFILE, &before) // the hard limit has not changed
 	k.log.Warn("cannot execute this binary again: until the node is restarted, new children inherit the keeper's limit of open files", "limit", before.Cur, "err", err)
 }
 
-// execNewBinary executes the new binary. If the state version allows it, it passes on a descriptor of
-// this binary for a rollback.
-func (k *Keeper) execNewBinary(r *upgradeRequest) (err error) {
-	next := state{Version: r.version}
-	if r.version > 1 {
-		// Pass a descriptor, because the path of this binary may belong to another file by then. For a
-		// copy there may be no room, or no permission to execute it.
-		if next.Former, err = unix.Open("/proc/self/exe", unix.O_PATH|unix.O_CLOEXEC, 0); err != nil {
-			return err
-		}
-		defer unix.Close(next.Former)
-	} else {
-		k.log.Warn("the new binary cannot roll back if its agent does not start")
+// execNewBinary executes the new binary, and passes on a descriptor of this binary for a rollback. The path
+// of this binary may belong to another file by then. For a copy there may be no room, or no permission to
+// execute it.
+func (k *Keeper) execNewBinary(r *upgradeRequest) error {
+	former, err := unix.Open("/proc/self/exe", unix.O_PATH|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return err
 	}
-	return k.execWithState(r.path, &next)
+	defer unix.Close(former)
+	return k.execWithState(r.path, &state{Former: former})
 }
 
 // execWithState fills in s and executes the binary at path, which reads s.
 func (k *Keeper) execWithState(path string, s *state) error {
-	k.removeRouterIfUnsupported(s.Version)
 	if conn := k.upgrade.conn; conn != nil {
 		file, err := conn.File() // a copy that outlives the exec
 		if err != nil {
@@ -392,14 +346,6 @@ func (k *Keeper) execWithState(path string, s *state) error {
 	case <-k.stopRequested:
 		return errors.New("the node is stopping")
 	default:
-	}
-	if k.score.value == nodeOOMScore { // an earlier version would pass it on to children; later versions set it again
-		k.score.suspendProtection()
-		defer k.score.resumeProtection()
-	}
-	if s.Version < 3 { // such a binary does not replace the watcher, which would never see another renewal
-		k.procs.shared.SetPaused(true)
-		defer k.procs.shared.SetPaused(false)
 	}
 	k.ipcLock.passOn()
 	defer k.ipcLock.withhold()
@@ -450,6 +396,7 @@ func (s *state) listDescriptors(also int) []int {
 // fillState writes everything that the keeper knows into s. The caller holds procs.mu.
 func (k *Keeper) fillState(s *state) {
 	l := k.procs
+	s.Version = stateVersion
 	s.Words = k.cfg.Words
 	s.Head = k.record.Head()
 	s.Until = l.until
@@ -457,26 +404,11 @@ func (k *Keeper) fillState(s *state) {
 	for name, f := range l.stored {
 		s.Stored[name] = f.fd
 	}
-	if s.Version < 3 {
-		l.downgradeToVersion2(s)
-	}
 	s.Groups, s.Lock, s.Watcher = k.groups.made, k.record.Lock(), l.watcher
 	for _, c := range l.byKey {
 		s.Lives = append(s.Lives, lifeState{
 			Key: c.key, PID: c.pid, Start: c.start, Born: c.forked, Exclusive: c.exclusive, Note: c.note, Kept: descriptorsOf(c.kept),
 			Group: c.group, Ended: c.ended, Fenced: c.fenced, Status: uint32(c.status), Left: c.left, OOM: c.oom, Family: c.family,
 		})
-	}
-}
-
-// downgradeToVersion2 removes what a binary before state version 3 could never clean up. It drops the
-// descriptors that children have stored, and kills children without a cgroup whose process group has
-// lost its leader. The caller holds mu.
-func (l *processTable) downgradeToVersion2(s *state) {
-	maps.DeleteFunc(s.Stored, func(name string, _ int) bool { return strings.HasPrefix(name, wire.ChildFile) })
-	for _, c := range l.byPID {
-		if c.group == "" && l.familyOf(c).Group() != c.pid {
-			l.killChildren(c)
-		}
 	}
 }

@@ -150,11 +150,14 @@ func TestUpgradeRefused(t *testing.T) {
 		return path
 	}
 	for path, want := range map[string]string{
-		filepath.Join(k.dir, "missing"):                                   "no such file",
-		script("plain", "hello", 0o644):                                   "permission denied",
-		script("silent", "#!/bin/sh\n", 0o755):                            "does not report which keeper state versions it can read",
-		script("fails", "#!/bin/sh\nexit 1\n", 0o755):                     "exit status 1",
-		script("newer", "#!/bin/sh\necho selfware-keeper 98,99\n", 0o755): "reads states of version 98,99, this keeper writes 1,2",
+		filepath.Join(k.dir, "missing"):                              "no such file",
+		script("plain", "hello", 0o644):                              "permission denied",
+		script("silent", "#!/bin/sh\n", 0o755):                       "does not report which keeper state versions it can read",
+		script("fails", "#!/bin/sh\nexit 1\n", 0o755):                "exit status 1",
+		script("newer", fakeBinary("98,99", 99), 0o755):              "reads states of version 98,99, this keeper writes 4",
+		script("0.7", fakeBinary("1,2,3,4", 6), 0o755):               "is version 0.7, and version 0.9 can only go back to version 0.8",
+		script("0.1", fakeBinary("1,2", 0), 0o755):                   "is version 0.1 or 0.2, and version 0.9 can only go back to version 0.8",
+		script("mute", "#!/bin/sh\necho selfware-keeper 4\n", 0o755): "does not report its version",
 	} {
 		err := keeper.Upgrade(k.dir, path)
 		if err == nil || !strings.HasPrefix(err.Error(), "cannot upgrade") || !strings.Contains(err.Error(), want) {
@@ -162,13 +165,13 @@ func TestUpgradeRefused(t *testing.T) {
 		}
 	}
 	// One that says it can, and cannot be executed.
-	path := script("vanishes", "no program", 0o755)
+	path := k.writeUnexecutable()
 	conn, err := net.Dial("unix", keeper.Socket(k.dir))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if _, err := conn.Write([]byte("upgrade 1 " + path + "\n")); err != nil {
+	if _, err := conn.Write([]byte("upgrade 4 " + path + "\n")); err != nil {
 		t.Fatal(err)
 	}
 	var answer bytes.Buffer

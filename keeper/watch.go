@@ -147,7 +147,11 @@ func (k *Keeper) removeNetworkLeftovers() {
 	stored := slices.Collect(maps.Values(k.procs.stored))
 	clear(k.procs.stored)
 	k.procs.mu.Unlock()
-	k.closeUplink(stored)
+	k.procs.files.dropFiles(stored...) // an uplink is in use as long as its socket is open
+	k.procs.files.closeDropped()
+	k.reaping.Lock() // or reapAll would take the exit status of iptables
+	defer k.reaping.Unlock()
+	logNetworkCleanup(k.log, uplink.RemoveLeftovers())
 }
 
 func logNetworkCleanup(log *slog.Logger, err error) {

@@ -16,8 +16,15 @@ import (
 const holdFile = "hold-level"
 
 // HoldLevel makes the next version that runs in dir keep the cluster below that version's newest level,
-// until an operator finishes the upgrade.
-func HoldLevel(dir string) error { return writeFileAtomic(filepath.Join(dir, holdFile), nil, 0o600) }
+// until an operator finishes the upgrade. undo puts back the hold that the node had before, if any.
+func HoldLevel(dir string) (undo func() error, err error) {
+	path := filepath.Join(dir, holdFile)
+	undo = func() error { return os.Remove(path) }
+	if before, err := os.ReadFile(path); err == nil {
+		undo = func() error { return writeFileAtomic(path, before, 0o600) }
+	}
+	return undo, writeFileAtomic(path, nil, 0o600)
+}
 
 // readHeldLevel returns the level that this node keeps the cluster from reaching, or 0 if there is no
 // hold. If the file is empty, it writes the newest level of this version into the file, so that the hold

@@ -91,7 +91,7 @@ func TestHeldLevel(t *testing.T) {
 		}
 	}
 	held(0)
-	if err := HoldLevel(dir); err != nil {
+	if _, err := HoldLevel(dir); err != nil {
 		t.Fatal(err)
 	}
 	held(fsm.MaxLevel)

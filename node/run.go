@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -84,26 +83,16 @@ func (n *Node) Run(ctx context.Context) error {
 // waitForShutdown returns when the node must stop. It reports whether the children keep running for
 // another agent.
 func (n *Node) waitForShutdown(ctx context.Context, ended, yield <-chan struct{}) (stay bool) {
-	var downgrades <-chan time.Duration
-	if n.runner != nil {
-		downgrades = n.runner.Downgrades()
-	}
-	for {
-		select {
-		case <-ctx.Done():
-			return false
-		case <-ended:
-			return ctx.Err() == nil && n.keeper != nil // the keeper starts another agent
-		case <-n.cluster.Left():
-			n.logDeparture()
-			return false
-		case <-yield:
-			return true
-		case stopTime := <-downgrades:
-			if n.prepareDowngrade(ctx, stopTime) {
-				return ctx.Err() == nil
-			}
-		}
+	select {
+	case <-ctx.Done():
+		return false
+	case <-ended:
+		return ctx.Err() == nil && n.keeper != nil // the keeper starts another agent
+	case <-n.cluster.Left():
+		n.logDeparture()
+		return false
+	case <-yield:
+		return true
 	}
 }
 

@@ -33,8 +33,8 @@ func (n *Node) childStopTimeout() time.Duration {
 }
 
 // refreshStopTime asks systemd how long this service may take to stop, if the keeper does not know. That
-// is the case with the unit of version 0.1, which has no NOTIFY_SOCKET through which a node could ask
-// for more time.
+// is the case with a unit that lacks Type=notify, and so has no NOTIFY_SOCKET through which a node could
+// ask for more time.
 func (n *Node) refreshStopTime(ctx context.Context) {
 	if n.keeper == nil || n.keeper.StopTime() != 0 {
 		return

@@ -213,14 +213,14 @@ func TestOutOfMemoryGoesWhereMostIsFree(t *testing.T) {
 func TestImagesAvoidNodesThatCannotRunThem(t *testing.T) {
 	in := Input{Nodes: []Node{{ID: "n1", Eligible: true}}, WhyNoImage: func(_ string, ownNetwork bool) string {
 		if ownNetwork {
-			return "install passt"
+			return "load the module veth"
 		}
 		return ""
 	}}
 	for starts, want := range map[tree.Prerequisites]string{{}: "n1", {Container: true}: "n1", {Container: true, Network: true}: ""} {
 		req := worker("shop/api")
 		req.Starts = starts
-		if got := Place(req, in); got.Node != want || want == "" && got.Refusals[0].Reason != "install passt" {
+		if got := Place(req, in); got.Node != want || want == "" && got.Refusals[0].Reason != "load the module veth" {
 			t.Errorf("%+v: got %+v", starts, got)
 		}
 	}

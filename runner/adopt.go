@@ -2,12 +2,29 @@ package runner
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/runner/logs"
 )
+
+// ListUnadoptable returns the sorted paths of the children that run in containers which version 0.3 or 0.4 has started.
+// Those of version 0.3 have no network in the router, and version 0.4 did not record which ports a container may reach.
+func (k *Keeper) ListUnadoptable() (paths []string) {
+	for _, m := range k.procs {
+		var n note
+		if kindOfKey(m.Key) != kindChild || json.Unmarshal(m.Note, &n) != nil {
+			continue
+		}
+		if c := n.Container; c.Bundle != "" && !c.Names.Known || c.Addr.IsValid() && c.Names.Access == nil {
+			paths = append(paths, n.Name)
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
 
 // adoptProcs takes over the processes that an earlier runner started.
 func (r *Runner) adoptProcs() {
@@ -17,7 +34,6 @@ func (r *Runner) adoptProcs() {
 		p.setPhase(phaseStarting)
 		p.pid, p.startTime = m.PID, m.Start
 		p.start.adopted = true
-		p.output.unlogged = isPastaKey(m.Key) && len(m.FDs) == 0 // the pasta of a trial
 		p.start.forkedAt = time.Now().Add(time.Duration(m.Number) - BootTime())
 		var n note
 		if err := json.Unmarshal(m.Note, &n); err != nil && p.kind != kindProbe {
@@ -77,7 +93,6 @@ func (r *Runner) resumeAdopted() {
 		}
 	}
 	r.removeUnusedContainers()
-	r.matchPastasToContainers()
 	r.removeUnusedWorkFolders()
 	r.mu.Unlock()
 	for _, m := range r.keeper.exits {
@@ -99,7 +114,7 @@ func (r *Runner) resumeProc(p *proc) {
 		r.emitMoveRequest(p) // it may have been reported already, which does no harm
 	}
 	if !p.stop.unhealthy.IsHealthy() {
-		r.emitUnhealthy(p) // a runner of version 0.7 has not reported it
+		r.emitUnhealthy(p) // it too may have been reported already
 	}
 	switch {
 	case r.resumeHooks(p):

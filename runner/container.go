@@ -32,7 +32,6 @@ type containerState struct {
 	bundle  *oci.Bundle // nil until createBundle, and after releaseContainer
 	network *network    // nil unless the proc has a network of its own
 	names   containerNames
-	pasta   string // the key of its pasta, if version 0.3 has started the container
 	// runtimeRuns is true from the fork until the keeper has reported the program.
 	runtimeRuns bool
 	// hosts is the text from SetHosts, or "" if the Spec is still current.
@@ -43,7 +42,6 @@ type containerState struct {
 type containerNote struct {
 	Bundle, Inside string `json:",omitempty"`
 	RuntimeRuns    bool   `json:",omitempty"`
-	Pasta          string `json:"Network,omitempty"`
 	// Addr and Exclusive describe its network in the router.
 	Addr      netip.Addr     `json:",omitzero"`
 	Exclusive bool           `json:",omitempty"`
@@ -52,7 +50,7 @@ type containerNote struct {
 
 func (c *containerState) toNote() (n containerNote) {
 	if c.bundle != nil {
-		n = containerNote{Bundle: c.bundle.ID, Inside: c.bundle.Inside, RuntimeRuns: c.runtimeRuns, Pasta: c.pasta, Names: c.names}
+		n = containerNote{Bundle: c.bundle.ID, Inside: c.bundle.Inside, RuntimeRuns: c.runtimeRuns, Names: c.names}
 	}
 	if c.network != nil {
 		n.Addr, n.Exclusive = c.network.addr, c.network.Exclusive
@@ -195,12 +193,10 @@ func (r *Runner) connectToContainer(p *proc) {
 	if c.hosts != "" {
 		r.containers.startDiskWork(func() { r.writeHosts(p) })
 	}
-	if c.network == nil && c.pasta == "" || !leftover.Runs(p.pid, p.startTime) {
+	if c.network == nil || !leftover.Runs(p.pid, p.startTime) {
 		return
 	}
-	if c.network != nil {
-		r.reopenNetwork(c.network, p)
-	}
+	r.reopenNetwork(c.network, p)
 	if p.kind != kindChild {
 		return
 	}
@@ -225,13 +221,10 @@ func (p *proc) explainRuntimeFailure(end *Event) {
 func (r *Runner) releaseContainer(p *proc) {
 	c := p.container
 	p.container = containerState{}
-	if c.network != nil || c.pasta != "" {
-		os.Remove(r.NetworkOf(p.key))
-	}
 	if c.network != nil {
+		os.Remove(r.NetworkOf(p.key))
 		r.releaseNetwork(c.network)
 	}
-	r.killProc(r.byKey[c.pasta])
 	if c.bundle != nil {
 		r.removeBundle(c.bundle)
 	}
@@ -280,7 +273,7 @@ func (r *Runner) adoptContainer(p *proc, n containerNote) {
 		return
 	}
 	place, _ := r.containers.place() // the earlier runner has found it
-	p.container = containerState{bundle: place.Bundle(n.Bundle, n.Inside), runtimeRuns: n.RuntimeRuns, pasta: n.Pasta, names: n.Names}
+	p.container = containerState{bundle: place.Bundle(n.Bundle, n.Inside), runtimeRuns: n.RuntimeRuns, names: n.Names}
 	if n.Addr.IsValid() {
 		p.container.network = &network{Member: newMember(p.name, n.Exclusive, n.Names), names: n.Names, addr: n.Addr, user: p}
 		r.containers.networks[p.container.network] = true

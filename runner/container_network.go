@@ -42,7 +42,7 @@ type network struct {
 
 // containerNames is what the relay must know about a container. It is part of the container's note.
 type containerNames struct {
-	// Known is false in the notes of version 0.3.
+	// Known is always true. It distinguishes the note from a note of version 0.3: see ListUnadoptable.
 	Known  bool              `json:",omitempty"`
 	OfMany bool              `json:",omitempty"`
 	Hosts  map[string]string `json:",omitempty"`
@@ -236,7 +236,7 @@ func (p *proc) describeContainerWithoutAddress() (netmap.Container, bool) {
 	case p.kind != kindChild || state.network != nil:
 		return c, false
 	case state.bundle != nil:
-		c.OnMachine, c.IsOld, c.Hosts = true, !state.names.Known, state.names.Hosts
+		c.OnMachine, c.Hosts = true, state.names.Hosts
 	case s != nil && s.Container != nil:
 		c.OnMachine, c.Hosts = s.Container.HostNetwork, s.Container.Aliases
 	default:

@@ -19,7 +19,7 @@ import (
 )
 
 // This file puts a reaper above each command that joins a container: see package reaper. The runtime gets the reaper's
-// binary as a descriptor. That needs no mount, so it also works in a container that an earlier version has started.
+// binary as a descriptor. That needs no mount.
 // The container cannot change that file, because its user namespace does not map the owner.
 
 // openReaperFiles returns this binary. If that is linked dynamically, its loader and its libraries follow. The files stay

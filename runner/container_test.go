@@ -308,46 +308,6 @@ func TestNextRunnerTakesOverContainerAndNetwork(t *testing.T) {
 	g.expectNothingLeft(s)
 }
 
-// TestContainerOfVersion03EndsWithItsPasta gives a container the note that version 0.3 writes. A sleep stands in for pasta.
-func TestContainerOfVersion03EndsWithItsPasta(t *testing.T) {
-	const pastaKey = ServiceMark + "network 0123"
-	s := newImageStore(t, imagetest.Options{})
-	h := newHeirs(t, 2)
-	h.store = s
-	g := h.next()
-	spec := s.spec("exec sleep 1000")
-	spec.Container.HostNetwork = true // so that it has no address in the router
-	g.start(spec)
-	pid := g.wait("c", Up).PID
-	g.start(Spec{Key: pastaKey, Name: pastaKey, Argv: []string{"sleep", "1000"}})
-	pasta := g.waitForService(pastaKey)
-	g.mu.Lock()
-	p := g.byKey["c"]
-	p.container.pasta, p.container.names = pastaKey, containerNames{}
-	g.saveNote(p)
-	g.mu.Unlock()
-	g.execIn(spec, "true", nil) // the keeper handles messages in order, so it has the note now
-	h.crash(g)
-
-	g = h.next()
-	if text, _ := g.execIn(spec, "cat /proc/1/comm", nil); text != "sleep" || !running(pid) || !running(pasta) {
-		t.Fatalf("the container or its pasta was not adopted: exec wrote %q; running: %+v", text, g.Live())
-	}
-	if all := g.Containers(); len(all) != 1 || !all[0].IsOld {
-		t.Errorf("the runner lists %+v", all)
-	}
-	if err := unix.Kill(pasta, unix.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
-	if e := g.wait("c", Exited, Failed); e.Requested || !strings.Contains(e.Err, "pasta has exited") {
-		t.Errorf("got %+v", e)
-	}
-	g.seen, spec.Container.HostNetwork = nil, false
-	g.start(spec)
-	g.wait("c", Up)
-	g.expectNetwork(spec, g.addressOf("c"))
-}
-
 // waitForService returns the pid of a service, once it has one.
 func (g *rig) waitForService(key string) (pid int) {
 	eventually(g, "the service runs", func() bool {

@@ -24,6 +24,8 @@ type Keeper struct {
 	stored   map[string]int  // descriptors by name
 	stopTime time.Duration   // see StopTime
 	guard    *leaseGuard     // nil if the keeper has shared no table of leases
+
+	isNewRelease bool
 }
 
 // Attach connects to the keeper at the other end of fd, and asks for its processes and stored
@@ -59,6 +61,8 @@ func (k *Keeper) receiveUntil(op wire.Op) (*wire.Message, error) {
 		case wire.Welcome:
 			k.pid, k.marker, k.cgroups, k.stopTime = m.PID, m.Key, m.Cgroup, time.Duration(m.Number)
 			k.exits = nil // the keeper now repeats the exits that it has sent so far
+		case wire.NewRelease:
+			k.isNewRelease = true
 		case wire.Life:
 			k.procs = append(k.procs, m)
 		case wire.Exited, wire.Waits:
@@ -109,19 +113,18 @@ func (k *Keeper) LastWord(why error) {
 	_ = k.conn.Send(&wire.Message{Op: wire.LastWord, Note: []byte(text[:min(len(text), wire.MaxNote)])})
 }
 
-// RefuseDowngrade tells the keeper that this process keeps running. The keeper passes the reason on to whoever asked.
-func (k *Keeper) RefuseDowngrade(why string) {
-	_ = k.conn.Send(&wire.Message{Op: wire.Refuse, Note: []byte(why)})
-}
-
 // Status sets the line of text that the node's service manager shows, for example in systemctl status.
 // It goes through the keeper, because the manager accepts it from no other process. It has no effect
-// with a keeper of version 0.1, without a service manager, or in an embedded node (a nil Keeper).
+// without a service manager, or in an embedded node (a nil Keeper).
 func (k *Keeper) Status(text string) {
 	if k != nil {
 		_ = k.conn.Send(&wire.Message{Op: wire.Status, Note: []byte(text[:min(len(text), wire.MaxNote)])})
 	}
 }
+
+// IsNewRelease reports whether the keeper has just taken over from an earlier release. If this process exits now, the
+// keeper returns to that release.
+func (k *Keeper) IsNewRelease() bool { return k.isNewRelease }
 
 // StopTime returns how long the children may take to exit when the node stops, whatever their grace
 // periods. It is 0 if the keeper does not know.
@@ -199,10 +202,6 @@ func (r *Runner) onKeeperMessage(m *wire.Message) {
 			r.yielded = true
 			close(r.yield)
 		}
-		return
-	}
-	if m.Op == wire.Downgrade && len(r.downgrades) == 0 {
-		r.downgrades <- time.Duration(m.Number)
 		return
 	}
 	if m.Op == wire.Spawned || m.Op == wire.Failed {

@@ -70,8 +70,7 @@ func (p *proc) encodeNote() []byte {
 		Container:  p.container.toNote(),
 	}
 	if !p.stop.requested {
-		// A keeper does not take over during a hook, even if it is too old to know PostponedAt.
-		n.PostponedAt, n.HookUntil = p.stop.postponedAt, p.stop.postponedAt
+		n.PostponedAt = p.stop.postponedAt
 	}
 	p.notify.addToNote(&n)
 	if p.hasReached(phaseUp) && p.health.unready != "" {
@@ -113,7 +112,7 @@ func (p *proc) restoreFromNote(n note) {
 	p.health.checks = n.Probe
 	p.health.unenforced = n.Unenforced
 	switch {
-	case n.Up: // runners of earlier versions stored Up without Started
+	case n.Up:
 		p.setPhase(phaseUp)
 		if n.Unready != "" && n.Probe != nil { // without its check, the child could never be ready again
 			p.health.unready, p.health.readyUntil = n.Unready, time.Now().Add(n.UnreadyAt-BootTime())

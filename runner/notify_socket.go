@@ -114,11 +114,8 @@ type notification struct {
 func receiveNotification(fd int) (n notification, err error) {
 	var buf [maxNotifyBytes]byte
 	oob := make([]byte, unix.CmsgSpace(unix.SizeofUcred)+unix.CmsgSpace(4*maxStoredFiles)+unix.CmsgSpace(4))
-	// Set the option only for this call: a runner of an earlier version may inherit the socket, and
-	// would not close the pidfds.
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PASSPIDFD, 1)
 	size, oobn, flags, _, err := unix.Recvmsg(fd, buf[:], oob, unix.MSG_CMSG_CLOEXEC|unix.MSG_DONTWAIT)
-	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PASSPIDFD, 0)
 	if err != nil {
 		return n, err
 	}

@@ -68,12 +68,12 @@ type Runner struct {
 	baseEnv   []string
 	leftovers int
 
-	keeper       *Keeper
-	keeperLost   chan struct{}      // closed when the connection to the keeper has ended
-	yield        chan struct{}      // closed when the keeper wants this process to exit
-	downgrades   chan time.Duration // capacity 1; see Downgrades
-	helperPoller *logs.Poller       // pipes on which helpers report that exec failed
-	notifyPoller *logs.Poller       // NOTIFY_SOCKETs
+	keeper     *Keeper
+	keeperLost chan struct{} // closed when the connection to the keeper has ended
+	yield      chan struct{} // closed when the keeper wants this process to exit
+
+	helperPoller *logs.Poller // pipes on which helpers report that exec failed
+	notifyPoller *logs.Poller // NOTIFY_SOCKETs
 	events       *eventQueue
 	logs         *logs.Store
 	checkSlots   chan struct{} // holds a token for each health check that is running
@@ -121,7 +121,7 @@ func New(c Config) (*Runner, error) {
 	c.setDefaults()
 	r := &Runner{
 		cfg: c, log: c.Logger, baseEnv: baseEnv(), events: newEventQueue(), checkSlots: make(chan struct{}, maxConcurrentChecks),
-		keeper: c.Keeper, keeperLost: make(chan struct{}), yield: make(chan struct{}), downgrades: make(chan time.Duration, 1),
+		keeper: c.Keeper, keeperLost: make(chan struct{}), yield: make(chan struct{}),
 		wakeSpawner: make(chan struct{}, 1), quit: make(chan struct{}), idle: make(chan struct{}),
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
 		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps, pacing: newPacing(),
@@ -193,10 +193,6 @@ func (r *Runner) Running() { r.sendToKeeper(&wire.Message{Op: wire.Running}) }
 // Yield returns a channel that is closed when the keeper wants this process to exit for an upgrade, and
 // to leave its children running. See Detach.
 func (r *Runner) Yield() <-chan struct{} { return r.yield }
-
-// Downgrades delivers a value instead of Yield if the next binary has no router. The value is how long the router's
-// containers may take to exit. The receiver must stop them, remove the router and exit, or call Keeper.RefuseDowngrade.
-func (r *Runner) Downgrades() <-chan time.Duration { return r.downgrades }
 
 // Detach makes Run leave the children as they are when it ends. The next runner takes them over.
 func (r *Runner) Detach() {

@@ -45,7 +45,6 @@ func (r *Runner) onServiceEvent(e Event) {
 		return
 	}
 	r.forgetEndedProc(e.Key)
-	r.onPastaEnd(e.Key)
 	if !e.Requested && (e.Code != 0 || e.Err != "") {
 		r.log.Error("a process of the node has failed", "how", e, "wrote", e.Tail)
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -53,6 +54,20 @@ func Inspect(dir string) (Info, error) {
 		}
 	}
 	return info, nil
+}
+
+// OpenReadOnly opens the store of a stopped node, for reading its log and its snapshots.
+func OpenReadOnly(dir string) (*Store, error) {
+	db, _, err := openStopped(dir)
+	if err != nil {
+		return nil, err
+	}
+	snaps, err := raft.NewFileSnapshotStore(dir, keepSnaps, io.Discard)
+	if err != nil {
+		db.Close()
+		return nil, fmt.Errorf("cannot read snapshots: %w", err)
+	}
+	return newStore(Config{Dir: dir}.withDefaults(), db, snaps, db), nil
 }
 
 func inspectLog(dir string, info *Info) error {

@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 
 	"github.com/urfave/cli/v2"
 
@@ -21,8 +19,8 @@ func upgradeCommand() *cli.Command {
 			"   One hour after the last node was upgraded, the cluster turns on the features of the new version. From\n" +
 			"   then on, no node can go back to the previous version. Use --finish to do this immediately. If you\n" +
 			"   upgraded with --hold, the cluster waits for --finish.\n\n" +
-			"   Going back to version 0.3 or older restarts the containers that a newer version has started, except\n" +
-			"   those with `network: host`. The command lists them first, and asks at a terminal.",
+			"   A running node can only switch to the next or the previous release. To skip a release, stop all nodes,\n" +
+			"   and start them with the new binary.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "binary", Usage: "`PATH` of the new binary (default: the binary that runs this command)"},
 			&cli.BoolFlag{Name: "hold", Usage: "stay able to go back to the previous version until you run upgrade --finish", DisableDefaultText: true},
@@ -53,9 +51,7 @@ func finishUpgrade(c *cli.Context) error {
 			}
 		}
 		done, err := cl.FinishUpgrade(ctx)
-		var p *apitype.Problem
-		lacksRoute := errors.As(err, &p) && p.Status == http.StatusNotFound // version 0.1
-		if lacksRoute || err == nil && leaderIsOlder(ctx, cl, st) {
+		if err == nil && leaderIsOlder(ctx, cl, st) {
 			return done, fmt.Errorf("cannot finish the upgrade yet: the leader, %s, still runs an older version; upgrade it first", st.Cluster.Leader)
 		}
 		return done, err

@@ -44,7 +44,7 @@ func stopTimeout(c *cli.Context) (time.Duration, error) {
 
 // runKeeper runs the keeper of a node, the process that is the parent of its children. The rest of the
 // node runs in the agent. args are the data dir, the log level and the stop timeout; an upgrade passes
-// them on to the new binary. A keeper of 042555e passes on only the first two.
+// them on to the new binary. A node that has been running since version 0.1 has only the first two.
 func runKeeper(ctx context.Context, args []string) error {
 	if len(args) < 2 {
 		return errors.New("cannot continue as keeper: the previous binary passed too few arguments")
@@ -98,6 +98,10 @@ func (a *app) runAgent(c *cli.Context) error {
 	ctx, stop := context.WithCancel(c.Context)
 	defer stop()
 	tending.Go(func() { freeHeapWhenIdle(ctx) })
+	if err := node.CheckTakeover(ctx, dir, k); err != nil {
+		k.LastWord(err)
+		return err
+	}
 	n, err := node.Open(dir, node.Config{Logger: log, Version: version, Keeper: k, Shared: groupSocketPath("/", dir)})
 	if err == nil {
 		err = n.Run(c.Context)

@@ -24,7 +24,6 @@ import (
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
 )
 
@@ -73,8 +72,8 @@ func upgradeNodeIfReplaced(c *cli.Context, cl *client.Client, dir string) error 
 	if _, err := os.Stat(path); !replaced || err != nil || c.Args().Present() {
 		return nil
 	}
-	if err := keeper.Upgrade(dir, path); err != nil {
-		return fmt.Errorf("%w%s", err, restoreBinaryAdvice(dir, path))
+	if err := switchBinary(c.Context, dir, path, false); err != nil {
+		return err
 	}
 	fmt.Fprintf(c.App.Writer, "The node of %s runs the new %s.\n", dir, path)
 	ctx, cancel := context.WithTimeout(c.Context, restartTimeout)

@@ -59,12 +59,6 @@ func guardUntilKeeperExits(cgroups string) (err error) {
 	return table.Guard(func(int) { runtime.GC() }, KeeperFD) // it runs with GOGC=off
 }
 
-// GiveBack does nothing.
-//
-// Deprecated: Unmapping the pages of the binary frees no memory, and makes a process wait for the disk
-// when it needs them again.
-func GiveBack() {}
-
 // HideMemory makes the kernel write no core file of this process, and lets only root read its memory,
 // which may hold secrets. Programs that this process executes are not affected. If a sandbox forbids the
 // call, Go still writes no core file unless GOTRACEBACK asks for one.

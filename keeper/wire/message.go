@@ -53,7 +53,7 @@ const (
 	Store
 	// LastWord says that the agent is about to exit. Note says why, for people.
 	LastWord
-	// Status asks the service manager to show Note. Keepers of version 0.1 ignore it.
+	// Status asks the service manager to show Note.
 	Status
 	// StopTime says that the service manager gives the children Number nanoseconds to exit when the node
 	// stops.
@@ -63,8 +63,6 @@ const (
 	Stop
 	// Follow makes the process with PID and Start the main process of the child. It implies Follows.
 	Follow
-	// Refuse answers Downgrade if the agent keeps running. Note says why, for people.
-	Refuse
 	// Freeze freezes the cgroup of the child until Number, a BootTime in nanoseconds. The keeper also thaws it at Thaw, and
 	// when the agent's connection ends. There is no answer: the agent reads the cgroup's files.
 	Freeze
@@ -108,9 +106,9 @@ const (
 	// Leases is the first message of a connection, and does not wait for Attach. It has the descriptors of the
 	// table that the keeper shares with the agent and the watcher. Cgroup is as in Welcome.
 	Leases
-	// Downgrade is Yield for a binary that has no router. The agent first stops the router's containers, which have
-	// Number nanoseconds to exit, and removes the router.
-	Downgrade
+	// NewRelease follows Welcome if the keeper has just taken over from an earlier release, and rolls back if this
+	// agent exits.
+	NewRelease
 )
 
 // Message is a message in either direction. Its Op tells which fields are used.
@@ -131,8 +129,7 @@ type Message struct {
 	// agent then answers Waits with Follow or with SIGKILL.
 	Follows bool
 	// EndsWithAgent, in Spawn, makes the keeper kill the child when the agent's connection ends. Terminal
-	// makes the child's standard input its controlling terminal. Each is one bit of the flags, which
-	// keepers of earlier versions ignore.
+	// makes the child's standard input its controlling terminal.
 	EndsWithAgent, Terminal bool
 	// FDs are the descriptors that are sent with the message. The receiver must close its copies. Send
 	// closes the sender's copies, unless Lent is set.
@@ -163,8 +160,7 @@ type Spec struct {
 	Detaches bool
 }
 
-// SignalsFirst is the Number of a Spawn for a child of which only the main process gets the stop signal. Keepers of
-// earlier versions ignore it.
+// SignalsFirst is the Number of a Spawn for a child of which only the main process gets the stop signal.
 const SignalsFirst = 1
 
 // HasReaper is the Number of a Spawn for a command that joins a container below a reaper, which a kill must spare.
@@ -381,7 +377,7 @@ const (
 )
 
 // Ending says how to stop a process. It is the part of a note that a keeper reads, so that the keeper
-// can stop children when their agent cannot. Agents since version 0.1 write it, as JSON.
+// can stop children when their agent cannot. It is stored as JSON.
 type Ending struct {
 	Name    string // for the log
 	StopSig syscall.Signal

@@ -39,8 +39,6 @@ type containerNetwork struct {
 	local    []netmap.Container
 	requests map[string]*containerRequest // by path
 	status   nodenet.Status
-	// adoptedUses has the paths of the children that each container of version 0.4 uses, by the path of the container.
-	adoptedUses map[string]map[string]bool
 	// isStale is true if the view and the plan must be computed again. isRestored is true once a relay has sent what an
 	// earlier agent knew. isAwaited is true if the agent waits for PrepareContainer.
 	isStale, isRestored, isAwaited bool
@@ -63,9 +61,7 @@ type containerRequest struct {
 
 func newContainerNetwork(m Machine) containerNetwork {
 	host, _ := m.(relayext.ContainerHost)
-	return containerNetwork{
-		host: host, wake: make(chan struct{}, 1), requests: make(map[string]*containerRequest), adoptedUses: make(map[string]map[string]bool),
-	}
+	return containerNetwork{host: host, wake: make(chan struct{}, 1), requests: make(map[string]*containerRequest)}
 }
 
 // PrepareContainer implements relayext.ServiceLister.
@@ -94,9 +90,8 @@ func (c *Controller) PrepareContainer(path string, container *tree.Container) bo
 // isPrepared reports whether a container has what it needs, or has waited long enough. The caller holds mu.
 func (c *Controller) isPrepared(request *containerRequest) bool {
 	n, own, waited := &c.network, c.known.Network.Mesh, time.Since(request.first)
-	expectsNews := !request.OnMachine && len(c.known.Addresses.Containers) > 0 // a leader of version 0.3 lists none
 	switch {
-	case expectsNews && (own == nil || own.Block != n.plannedBlock):
+	case !request.OnMachine && (own == nil || own.Block != n.plannedBlock):
 		return waited >= maxBlockWait
 	case n.view == nil || n.isStale:
 		return waited >= relayTimeout
@@ -104,7 +99,7 @@ func (c *Controller) isPrepared(request *containerRequest) bool {
 		isMissing := func(name string) bool { return !n.view.IsOnMachine(name) }
 		return waited >= relayTimeout || n.servedVersion == n.view.Version && !slices.ContainsFunc(request.TreesInReach(), isMissing)
 	}
-	return waited >= relayTimeout || !expectsNews || slices.Contains(own.Trees, request.Tree())
+	return waited >= relayTimeout || slices.Contains(own.Trees, request.Tree())
 }
 
 // followContainers keeps the router, the relay and the leader up to date until ctx ends. It polls while the node has
@@ -136,12 +131,8 @@ func (c *Controller) updateContainers() (hasContainers bool) {
 	if n.view == nil && len(local)+len(n.requests) == 0 && status.RouterID == "" {
 		return false
 	}
-	hasChanged := !reflect.DeepEqual(local, n.local)
-	n.isStale = n.isStale || hasChanged || status.RouterID != n.status.RouterID
+	n.isStale = n.isStale || !reflect.DeepEqual(local, n.local) || status.RouterID != n.status.RouterID
 	n.local, n.status = local, status
-	if hasChanged && len(c.known.Addresses.Containers) == 0 {
-		c.updateServices()
-	}
 	c.updateNetworkReport()
 	if c.mayReplacePlan() {
 		c.updateViewAndPlan()
@@ -223,7 +214,6 @@ func (c *Controller) updateViewAndPlan() {
 	n := &c.network
 	view := &netmap.RelayView{RouterID: n.status.RouterID, RouterLink: n.status.RouterLink}
 	for _, container := range n.allContainers() {
-		view.AllOnMachine = view.AllOnMachine || container.IsOld
 		if container.OnMachine {
 			view.MachineTrees = append(view.MachineTrees, container.TreesInReach()...)
 		}
@@ -236,7 +226,7 @@ func (c *Controller) updateViewAndPlan() {
 	own := cmp.Or(c.known.Network.Mesh, &netmap.Mesh{Block: netmap.LocalBlock})
 	usable, ended := c.usableNetwork()
 	peers, remote := usable.Reachable()
-	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, Local: c.containersWithAccess(), Remote: remote}
+	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, Local: n.local, Remote: remote}
 	view.Version = uint64(time.Now().UnixNano()) // a relay outlives agents, so a counter would repeat
 	n.view, n.plannedBlock, n.isStale = view, own.Block, false
 	c.queueUpdate(func(s *session) { s.next.Network = view })

@@ -125,7 +125,6 @@ func (c *Controller) Learn(d *link.Down) {
 			c.followUsedAddresses(p)
 			if p.Container != nil {
 				c.enableServices()
-				c.network.noteAdoptedUses(d.Orders[i].Path, p)
 			}
 		}
 	}

@@ -43,13 +43,6 @@ func (c *Controller) updateServices() {
 			paths = append(paths, a.Path)
 		}
 	}
-	if len(c.known.Addresses.Containers) == 0 { // a leader of version 0.3 lists none
-		for _, local := range c.network.local {
-			if local.Addr.IsValid() {
-				paths = append(paths, local.Child())
-			}
-		}
-	}
 	c.network.isStale = true
 	c.services = c.services.For(c.node.Cluster, paths)
 	c.queueUpdate(func(s *session) { s.next.Services = &relay.Services{ByPath: c.services} })

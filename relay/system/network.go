@@ -127,7 +127,9 @@ func newBoundSocket(network string, addr netip.AddrPort, options ...int) (int, e
 func (s *socket) Listen() (lis net.Listener, err error) {
 	if err = s.joinGroup(); err == nil {
 		err = withFD(s.file, func(fd int) (err error) {
-			s.clearShutdown(fd)
+			if !isListening(fd) {
+				rawDisconnect(fd) // clears a shutdown by two relays at once: see Refuse
+			}
 			lis, err = newTCPListener(fd, relay.MaxConnections)
 			return err
 		})
@@ -139,12 +141,18 @@ func (s *socket) Listen() (lis net.Listener, err error) {
 	return lis, nil
 }
 
-// Refuse implements relay.Socket.
+// Refuse implements relay.Socket. It leaves a socket alone that does not listen. Linux fails such a shutdown(2), but
+// remembers it, and every connection that the socket accepts later would end as soon as its client pauses.
 func (s *socket) Refuse() {
-	if s.isListening() { // see shutdown.go for what happens otherwise
+	if s.isListening() {
 		_ = withFD(s.file, func(fd int) error { return rawShutdown(fd, unix.SHUT_RD) })
 	}
 	s.leaveGroup()
+}
+
+func isListening(fd int) bool {
+	on, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_ACCEPTCONN)
+	return err == nil && on != 0
 }
 
 // isListening reports whether the socket accepts connections, for this relay or for another relay that

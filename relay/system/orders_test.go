@@ -164,15 +164,11 @@ func (n *realNode) upgradeAndLoseOldRelay() {
 	n.update(n.relay)
 }
 
-// upgradeFromVersion02 first does to the socket what version 0.2 did: it shut it down while it did not listen.
-func (n *realNode) upgradeFromVersion02() {
-	n.onSocket(func(fd int) {
-		unix.Shutdown(fd, unix.SHUT_RD)
-		unix.Shutdown(fd, unix.SHUT_RD)
-		if n.running {
-			unix.Listen(fd, 16)
-		}
-	})
+// upgradeAfterSecondShutdown first shuts down the socket of a stopped child again, as two relays can do at once.
+func (n *realNode) upgradeAfterSecondShutdown() {
+	if !n.running {
+		n.onSocket(func(fd int) { unix.Shutdown(fd, unix.SHUT_RD) })
+	}
 	n.upgrade()
 }
 
@@ -245,7 +241,7 @@ func TestPortWorksAfterEveryOrder(t *testing.T) {
 		{"restart", (*realNode).restart},
 		{"upgrade", (*realNode).upgrade},
 		{"lost", (*realNode).upgradeAndLoseOldRelay},
-		{"from0.2", (*realNode).upgradeFromVersion02},
+		{"shutdown", (*realNode).upgradeAfterSecondShutdown},
 	}
 	count := len(steps)
 	for i := range 2 * count * count * count {
@@ -261,7 +257,7 @@ func TestPortWorksAfterEveryOrder(t *testing.T) {
 	}
 }
 
-// TestUpgradeKeepsWaitingClients: only a socket that version 0.2 has broken is reset.
+// TestUpgradeKeepsWaitingClients: a new relay does not reset a socket that listens.
 func TestUpgradeKeepsWaitingClients(t *testing.T) {
 	n := newRealNode(t, true)
 	sockets := n.inheritSockets()

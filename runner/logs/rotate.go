@@ -100,8 +100,7 @@ func (f *file) removeRotated(i int) {
 
 // compressRotated replaces the i-th rotated file and its index with compressed copies. It does not hold
 // the lock of the log while it compresses, so the file may be rotated further meanwhile. A file without
-// an index was written by an earlier version, and is left uncompressed so that that version can still
-// read it.
+// an index was written by an earlier version, and is left uncompressed.
 func (f *file) compressRotated(i int) error {
 	f.log.mu.Lock()
 	seg, err := f.openSegment(i)

@@ -57,8 +57,9 @@ func (d *Directory) MayConnect(client netip.Addr, a *tree.Address, to netip.Addr
 		return false
 	}
 	c := &d.Local[i]
-	if c.Access == nil || c.Tree() == tree.TreeName(a.Path) {
+	if c.Tree() == tree.TreeName(a.Path) {
 		return true
 	}
-	return slices.Contains(c.Access.Addresses, to.String()) || slices.Contains(ChildrenOfOtherTrees(c.Tree(), c.Hosts), a.Path)
+	isUsed := c.Access != nil && slices.Contains(c.Access.Addresses, to.String())
+	return isUsed || slices.Contains(ChildrenOfOtherTrees(c.Tree(), c.Hosts), a.Path)
 }

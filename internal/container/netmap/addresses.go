@@ -22,7 +22,7 @@ var (
 	IPv6Client = netip.MustParseAddr("198.19.255.1")
 	// NameServer is where containers send their queries, as under Docker.
 	NameServer = netip.MustParseAddrPort("127.0.0.11:53")
-	// Self leads to the container that uses it. Version 0.3 gave this address to every container.
+	// Self leads to the container that uses it.
 	Self = netip.MustParseAddr("169.254.1.3")
 )
 

@@ -15,12 +15,10 @@ type Container struct {
 	Instance
 	// Hosts maps further names to IP addresses, or to the paths of children.
 	Hosts map[string]string `json:",omitempty"`
-	// Access is nil while the node does not know what a container of version 0.4 uses. Such a container reaches all declared ports.
+	// Access is nil if the container has no Addr yet, or is OnMachine.
 	Access *Access `json:",omitempty"`
 	// OnMachine is true if the container has `network: host`. It then needs the service addresses of its trees there.
 	OnMachine bool `json:",omitempty"`
-	// IsOld is true if version 0.3 has started the container. It needs all service addresses on the machine.
-	IsOld bool `json:",omitempty"`
 }
 
 // TreesInReach returns the container's own tree, and the trees to which its further names lead.
@@ -104,21 +102,19 @@ type RelayView struct {
 	Directory Directory
 	// RouterID names the node's router, and RouterLink says where the relay can open it. Both are empty without a router.
 	RouterID, RouterLink string
-	// MachineTrees names the trees whose service addresses are needed outside the router too. It is sorted. With AllOnMachine,
-	// the addresses of all trees are needed there.
+	// MachineTrees names the trees whose service addresses are needed outside the router too. It is sorted.
 	MachineTrees []string
-	AllOnMachine bool
 }
 
 // IsOnMachine reports whether the service address of a child is needed outside the router.
 func (v *RelayView) IsOnMachine(childPath string) bool {
 	_, found := slices.BinarySearch(v.MachineTrees, tree.TreeName(childPath))
-	return found || v.AllOnMachine
+	return found
 }
 
 // HasSameSockets reports whether two views need the same sockets. other may be nil.
 func (v *RelayView) HasSameSockets(other *RelayView) bool {
-	return other != nil && v.RouterID == other.RouterID && v.AllOnMachine == other.AllOnMachine && slices.Equal(v.MachineTrees, other.MachineTrees)
+	return other != nil && v.RouterID == other.RouterID && slices.Equal(v.MachineTrees, other.MachineTrees)
 }
 
 // Served is a relay's answer to a RelayView.

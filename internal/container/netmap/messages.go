@@ -81,7 +81,7 @@ type Mesh struct {
 	Trees []string `json:",omitempty"`
 	// Blocks has the blocks of the other nodes that are alive or have kept runs, by the id of the node.
 	Blocks map[string]netip.Prefix `json:",omitempty"`
-	// DockerUser is the cluster's setting. A leader or relay of version 0.4 leaves it unknown.
+	// DockerUser is the cluster's setting.
 	DockerUser DockerUser `json:",omitempty"`
 }
 

@@ -24,18 +24,14 @@ import (
 // errNotRunning is what Enter returns before a container has started and after it has ended.
 var errNotRunning = fmt.Errorf("its container is not running: %w", unix.ECONNREFUSED)
 
-// WriteLink creates or replaces a link to the network namespace of a process. addr is the zero Addr for a container
-// that version 0.3 has started.
+// WriteLink creates or replaces a link to the network namespace of a process. addr is the address of its container.
 func WriteLink(link string, pid int, addr netip.Addr) error {
 	text, err := describeNamespace(fmt.Sprintf("/proc/%d/ns/net", pid))
 	if err != nil {
 		return err
 	}
-	if addr.IsValid() {
-		text += " " + addr.String()
-	}
 	os.Remove(link)
-	return os.Symlink(text, link)
+	return os.Symlink(text+" "+addr.String(), link)
 }
 
 // LinkText returns the text with which another process of root can open a namespace, while this process has it open.

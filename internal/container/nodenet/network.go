@@ -212,14 +212,6 @@ func (n *Network) Run(ctx context.Context) {
 	}
 }
 
-// Retire is Remove while Run is running. It does not wait: Status has no RouterID once the router is gone.
-func (n *Network) Retire() {
-	n.work.Lock()
-	defer n.work.Unlock()
-	n.isClosed = true
-	wait.Wake(n.wake)
-}
-
 // Close releases the network, and leaves it as it is for the next agent. Run must have returned.
 func (n *Network) Close() {
 	n.work.Lock()

@@ -107,7 +107,7 @@ func (n *Network) finishOpening() (err error) {
 }
 
 func (n *Network) removeRouterIfIdle() {
-	if n.isClosed || len(n.members) == 0 && time.Since(n.usedAt) >= idleTime {
+	if len(n.members) == 0 && time.Since(n.usedAt) >= idleTime {
 		n.removeRouter()
 	}
 }

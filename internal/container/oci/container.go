@@ -29,7 +29,7 @@ type Container struct {
 	SecretAccess map[string]FileAccess `json:",omitempty"`
 	// Aliases maps further host names to IP addresses or to the paths of children, for the name server.
 	Aliases map[string]string `json:",omitempty"`
-	// Access says which ports of other trees the container uses. It is nil if an agent of version 0.4 has stored the value.
+	// Access says which ports of other trees the container uses.
 	Access *netmap.Access `json:",omitempty"`
 
 	// Child is set for a hook, a health check or an exec command. It is the key of the child for which the command runs.

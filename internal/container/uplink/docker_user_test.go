@@ -46,7 +46,7 @@ func (l lab) checkDockerUser(iptables string) {
 	wantRulesHoldAfter("-P FORWARD DROP", "-I FORWARD -j DOCKER-USER")           // Docker starts
 	wantRulesHoldAfter("-D FORWARD -j DOCKER-USER", "-I FORWARD -j DOCKER-USER") // Docker restarts
 	wantRulesHoldAfter("-F FORWARD", "-A FORWARD -j DOCKER-USER")                // the firewall is reloaded
-	wantRulesHoldAfter("-I FORWARD -i selfware+ -j ACCEPT")                      // a node of version 0.4 repairs its rule
+	wantRulesHoldAfter("-I FORWARD -i selfware+ -j ACCEPT")                      // another program puts a rule in front
 	u.SetDockerUser(netmap.DockerUserUnknown)                                    // as for a new agent without a leader
 	wantRulesHoldAfter()
 

@@ -83,13 +83,13 @@ func (t *Table) listOverdueProcesses() []Process {
 // isOverdue reports whether the keeper should have killed the listed processes by now.
 func (t *Table) isOverdue() bool {
 	deadline := t.Deadline()
-	return deadline != 0 && !t.shared.paused.Load() && bootTime() >= deadline+keeperMargin
+	return deadline != 0 && bootTime() >= deadline+keeperMargin
 }
 
 // scheduleGuards sets the timer to the moment at which the listed processes are overdue.
 func (t *Table) scheduleGuards() {
 	deadline := t.Deadline()
-	if deadline == 0 || t.shared.paused.Load() {
+	if deadline == 0 {
 		return
 	}
 	setting := struct{ interval, value syscall.Timespec }{value: syscall.NsecToTimespec(int64(deadline + keeperMargin))}

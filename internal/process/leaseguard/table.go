@@ -41,7 +41,6 @@ type Process struct {
 type memory struct {
 	keeperPID                     atomic.Int64
 	keeperDeadline, agentDeadline atomic.Int64
-	paused                        atomic.Bool
 	slotsUsed                     atomic.Int64 // the slots beyond this number have never been used
 	slots                         [MaxProcesses + 1]slot
 }
@@ -53,7 +52,7 @@ type slot struct {
 }
 
 // Table is one process's view of the shared memory. Only the keeper may call the Set methods, Add and Remove, and it must
-// not call Add and Remove concurrently. SetDeadline, SetPaused, Add, Remove, Deadline and Renew do nothing on a nil Table.
+// not call Add and Remove concurrently. SetDeadline, Add, Remove, Deadline and Renew do nothing on a nil Table.
 type Table struct {
 	files   Files
 	cgroups string
@@ -105,14 +104,6 @@ func (t *Table) Deadline() time.Duration {
 func (t *Table) SetDeadline(until time.Duration) {
 	if t != nil {
 		t.shared.keeperDeadline.Store(int64(until))
-		t.scheduleGuards()
-	}
-}
-
-// SetPaused keeps the guards from killing anything, or lets them kill again.
-func (t *Table) SetPaused(paused bool) {
-	if t != nil {
-		t.shared.paused.Store(paused)
 		t.scheduleGuards()
 	}
 }

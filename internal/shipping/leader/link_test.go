@@ -115,17 +115,17 @@ func TestNewStoreReportsAtOnce(t *testing.T) {
 	})
 }
 
-// nodeWithoutPasta lacks pasta until installed is set.
-type nodeWithoutPasta struct {
+// nodeWithoutNetwork cannot give containers a network until installed is set.
+type nodeWithoutNetwork struct {
 	idleNode
 	installed atomic.Bool
 }
 
-func (n *nodeWithoutPasta) FindImageLacks(context.Context) (plan.ImageLacks, error) {
+func (n *nodeWithoutNetwork) FindImageLacks(context.Context) (plan.ImageLacks, error) {
 	if n.installed.Load() {
 		return plan.ImageLacks{}, nil
 	}
-	return plan.ImageLacks{Network: "install passt"}, nil
+	return plan.ImageLacks{Network: "load the module veth"}, nil
 }
 
 func TestLeaderLearnsWhatNodeLacksForImages(t *testing.T) {
@@ -136,7 +136,7 @@ func TestLeaderLearnsWhatNodeLacksForImages(t *testing.T) {
 			leader := &term{ctx: ctx, verifier: verifier{slot: make(chan struct{}, 1)}, surveySlots: make(chan struct{}, 1)}
 			defer leader.wg.Wait()
 			defer cancel()
-			node := new(nodeWithoutPasta)
+			node := new(nodeWithoutNetwork)
 			leader.c = New(Config{NodeID: "n1", Cluster: stillLeading{}, Local: serveStoreOnDemand(ctx, t, &leader.wg, node)})
 			l := newLink(leader, "n1")
 			for i, step := range []struct{ hasImages, installed, lacks bool }{
@@ -147,7 +147,7 @@ func TestLeaderLearnsWhatNodeLacksForImages(t *testing.T) {
 				l.setAssignment(assignment{alive: true, urgent: true, plan: p})
 				time.Sleep(lackResendInterval + time.Second)
 				st := leader.statusOf("n1")
-				if strings.Contains(st.whyNoImage(true), "install passt") != step.lacks || st.whyNoImage(false) != "" {
+				if strings.Contains(st.whyNoImage(true), "load the module veth") != step.lacks || st.whyNoImage(false) != "" {
 					t.Errorf("with %d folders, after step %d, the report is %+v", len(p.Folders), i, st.report)
 				}
 			}
