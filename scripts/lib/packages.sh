@@ -63,4 +63,4 @@ race_packages() { packages_with_locks | grep -E "$real_time"; other_packages_wit
 # The tests on real nodes that "make test" runs: a lost leader, a deploy with a rollback, a container, a backup with a restore,
 # and the stored data of the last release.
 everyday_e2e='^Test(Kills|BrokenDeployIsRolledBack|Images|BackupIsRestoredAfterItsHomeIsLost)$'
-everyday_compat='^TestStored(ComposeProjectRuns|EncryptedValuesRestore|LogsReplay)$'
+everyday_compat='^TestStored/^newest$/^blog$'

@@ -97,7 +97,7 @@ mirror_row() {
 		'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress' \
 		run_make test-mirror ONLY="$3"
 }
-mirror_row basics 9 'FailoverReturn|FreezeEndsWithTheLease|MirrorOfVersion04'
+mirror_row basics 9 'FailoverReturn|FreezeEndsWithTheLease|StoredMirror'
 when=$mirrors_changed mirror_row random 17 'RandomFaults'
 when=$mirrors_changed mirror_row profiles 16 'Profile|LongFreeze|StatusAndBackup'
 when=$mirrors_changed mirror_row kernel 19 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'

@@ -189,8 +189,8 @@ func (c *Cluster) Submit(text string, flags ...string) {
 	c.CLI(append([]string{"apply", file, "--data", c.RunningNodes()[0].Dir}, flags...)...)
 }
 
-// shutDown stops all nodes, and checks that they have left no process behind.
-func (c *Cluster) shutDown() {
+// StopAll stops all nodes together, and waits until they have exited.
+func (c *Cluster) StopAll() {
 	// Signal all nodes first. Stopped one by one, they would move their children to each other.
 	running := c.RunningNodes()
 	for _, n := range running {
@@ -199,6 +199,11 @@ func (c *Cluster) shutDown() {
 	for _, n := range running {
 		c.waitForStop(n)
 	}
+}
+
+// shutDown stops all nodes, and checks that they have left no process behind.
+func (c *Cluster) shutDown() {
+	c.StopAll()
 	c.killOrphans()
 	if c.T.Failed() {
 		c.T.Log(c.starvation.describe())

@@ -10,12 +10,17 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
-// TestMirrorOfVersion04 starts this build on the data dirs and stores that version 0.4 has written in this lab. The mirror
-// has its data, becomes protected, and fails over at the newest level.
-func TestMirrorOfVersion04(t *testing.T) {
+// TestStoredMirror starts this build on the data dirs and stores that versions 0.4 and 0.8 have written in this lab. The
+// mirror has its data, becomes protected, and fails over at the newest level.
+func TestStoredMirror(t *testing.T) {
+	t.Run("0.4", func(t *testing.T) { testStoredMirror(t, frozen.Version04) })
+	t.Run("0.8", func(t *testing.T) { testStoredMirror(t, frozen.Version08+"/shop") })
+}
+
+func testStoredMirror(t *testing.T, folder string) {
 	c := newMachines(t, hardware{})
 	// The guests do not see a checkout in /var/tmp.
-	check(t, os.CopyFS(c.dir+"/stored", os.DirFS(filepath.Join(lab.Root(), "internal/test/compat/testdata", frozen.Version04))))
+	check(t, os.CopyFS(c.dir+"/stored", os.DirFS(filepath.Join(lab.Root(), "internal/test/compat/testdata", folder))))
 	check(t, runOnHost(c.unpackScript("outside", c.dir+"/outside", c.dir+"/outside.store")))
 	c.repairEverything()
 	for _, g := range c.guests {
@@ -40,7 +45,7 @@ func TestMirrorOfVersion04(t *testing.T) {
 	runInVolume("cat word link", "third\ndb\n")
 }
 
-// unpackScript returns a shell script that unpacks the data dir and the store of a node of version 0.4.
+// unpackScript returns a shell script that unpacks the stored data dir and store of a node.
 func (c *cluster) unpackScript(node, data, store string) string {
 	stored := filepath.Join(c.dir, "stored", node)
 	return fmt.Sprintf("mkdir %[2]s %[3]s && tar xzf %[1]s-data.tar.gz -C %[2]s && tar xzf %[1]s-store.tar.gz -C %[3]s", stored, data, store)
