@@ -11,14 +11,7 @@ import (
 // MaxGrants is the maximum number of people and programs that have access to the API.
 const MaxGrants = 1_000
 
-// unusedGrantLevel is the first level that has access.Grant.Unused and Lifetime.
-const unusedGrantLevel = 5
-
-// loginGrantLevel is the first level that has access.Grant.IsLogin.
-const loginGrantLevel = 7
-
-// Access says who may use the API. A cluster that is created at level 1 or later is closed from the
-// start.
+// Access says who may use the API. A new cluster is closed from the start.
 type Access struct {
 	// Closed is true if requests from other machines need a credential.
 	Closed bool `cbor:"1,keyasint,omitempty"`
@@ -89,11 +82,11 @@ func (s *state) putGrant(g access.Grant, by string) Result {
 		return Result{Err: refusalError("access.bad", plainText(err.Error()))}
 	}
 	g.By, g.Used = by, s.clock
-	if g.Until > 0 && s.level >= unusedGrantLevel {
+	if g.Until > 0 {
 		g.Unused = true
 		g.Lifetime = g.Until - s.clock
 	}
-	g.IsLogin = g.Invitation != nil && s.level >= loginGrantLevel
+	g.IsLogin = g.Invitation != nil
 	i, found := s.findGrant(g.Name)
 	grants := slices.Clone(s.access.Grants) // readers may still hold the old slice
 	switch {
@@ -139,8 +132,8 @@ func (s *state) markGrantsUsed(names []string) Result {
 	return Result{}
 }
 
-// closeAPIOfNewCluster closes the API if no node has joined yet, which means that the cluster is created
-// at the current level.
+// closeAPIOfNewCluster closes the API if no node has joined yet, which means that the cluster is being
+// created.
 func (s *state) closeAPIOfNewCluster() {
 	if len(s.nodes) == 0 {
 		s.access.Closed = true

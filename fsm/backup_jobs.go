@@ -122,7 +122,7 @@ func (s *state) changeBackupJob(c *BackupChange, cmd *Command) error {
 		return refusalError("job.busy", text(c.Path), newMessage("job.overlap", numberText(job.Run.Result.Number)))
 	case c.Op == BackupRequest:
 		s.addBackupRun(job, tree.JobRun{By: cmd.By, Request: cmd.Request}, c.Request)
-	case c.Op == BackupStop && s.level >= repositoryLevel:
+	case c.Op == BackupStop:
 		return s.stopBackupRuns(job, cmd.By)
 	case hasSet && c.Op == BackupTick && c.Timer != nil && c.Timer.Version == job.Timer.Version+1:
 		s.setBackupTimer(set, job, *c.Timer)
@@ -139,7 +139,7 @@ func (s *state) changeBackupJob(c *BackupChange, cmd *Command) error {
 func (s *state) setBackupTimer(set BackupSet, job BackupJob, timer BackupTimer) {
 	v, isDue := View{s: s}, timer.Last != job.Timer.Last
 	job.Timer = timer
-	if isDue && s.level >= repositoryLevel && len(v.ExistingVolumes(set.Volumes)) > 0 {
+	if isDue && len(v.ExistingVolumes(set.Volumes)) > 0 {
 		job.DueSinceSuccess++
 	}
 	switch {

@@ -16,19 +16,8 @@ import (
 // and then waits for its turn. If it is still waiting when a third run begins, it is cancelled. So even the slowest
 // repository gets whole backups, and a node keeps at most one additional copy for it.
 
-// repositoryLevel is the first level with the rules of this file.
-const repositoryLevel = 4
-
 // BackupStop cancels all runs of the job with a Path. An operator asks for it.
 const BackupStop BackupOp = "stop_runs"
-
-// NeedsLevel implements Leveled.
-func (op BackupOp) NeedsLevel() Need {
-	if op == BackupStop {
-		return Need{What: "cancelling a backup", Level: repositoryLevel}
-	}
-	return Need{}
-}
 
 // Runs returns the runs that are under way, the oldest first. They must not be changed.
 func (job BackupJob) Runs() (runs []*BackupRun) {
@@ -42,12 +31,18 @@ func (job BackupJob) Runs() (runs []*BackupRun) {
 
 // CanAddBackupRun reports whether a job can begin another run now.
 func (v View) CanAddBackupRun(job BackupJob) bool {
-	return job.Run == nil || job.Run.Phase == BackupStoring && v.s.level >= repositoryLevel
+	if v.s.oldRulesLackEarlierRuns() {
+		return job.Run == nil
+	}
+	return job.Run == nil || job.Run.Phase == BackupStoring
 }
 
-// withCopies returns a run in BackupStoring with its Copies set, if the level has them.
+// withCopies returns a run in BackupStoring with its Copies set.
 func (s *state) withCopies(run BackupRun) BackupRun {
-	if s.level >= repositoryLevel && len(run.Copies) == 0 {
+	if s.oldRulesLackEarlierRuns() {
+		return run
+	}
+	if len(run.Copies) == 0 {
 		run.Copies = slices.DeleteFunc(slices.Clone(s.backups.Copies), func(c BackupCopy) bool { return c.Number != run.Number })
 	}
 	return run
@@ -58,7 +53,7 @@ func (s *state) makeWayForRun(job BackupJob) BackupJob {
 	switch {
 	case job.Run == nil:
 	case job.Earlier == nil:
-		job.Earlier, job.Run = new(s.withCopies(*job.Run)), nil // it may have begun at a lower level
+		job.Earlier, job.Run = new(s.withCopies(*job.Run)), nil // a stored run may lack its Copies
 	default:
 		why := "it has made its copy, but run " + strconv.Itoa(job.Earlier.Result.Number) + " was still using the repository"
 		job = s.endRunOf(job, job.Run, tree.RunCancelled, why)
@@ -106,7 +101,7 @@ func (s *state) cancelRunsThatRead(c BackupCopy, why string) {
 // endStoredRun ends a run whose copy is in the repository. The run fails if its check has found damage, or if the check
 // that an operator has asked for could not finish.
 func (s *state) endStoredRun(set BackupSet, job BackupJob, run *BackupRun, found repostate.State) {
-	if s.level >= repositoryLevel && found.Address == repostate.Digest(set.Settings.To) {
+	if found.Address == repostate.Digest(set.Settings.To) {
 		found.Check.At = run.Result.Started
 		s.recordRepository(job, found)
 		job = View{s: s}.BackupJob(job.Path)

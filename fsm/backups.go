@@ -16,9 +16,6 @@ import (
 // node's disk, and the node keeps it for as long as it is recorded. backup_jobs.go makes the copies, and
 // backup_restores.go restores them.
 
-// backupLevel is the first level that has backups.
-const backupLevel = 3
-
 // maxBackupCopies leaves as much room for the backups of removed volumes as for those of existing volumes.
 const maxBackupCopies = 2 * MaxVolumes
 
@@ -108,13 +105,11 @@ type BackupChange struct {
 func (s *state) changeBackups(cmd *Command) Result {
 	c := cmd.Backup
 	switch {
-	case s.level < backupLevel:
-		return Result{Err: tree.ErrStale}
 	case c.Op == BackupRemove:
 		return Result{Err: s.removeBackup(c.Path, cmd.By)}
 	case c.Op == BackupRestore && c.Restore != nil:
 		return Result{Err: s.beginRestore(*c.Restore, c.Node, cmd)}
-	case c.Op == BackupExpire && s.level >= KeptBackupLevel:
+	case c.Op == BackupExpire:
 		s.dropCopies("its copy has expired", func(c BackupCopy) bool { return View{s: s}.HasExpired(c, s.clock) })
 		return Result{}
 	case c.Op == RestoreStops:

@@ -8,9 +8,6 @@ import (
 // This file keeps a backup for a day after its restore. Whatever has damaged the data may damage it again at once, and the
 // next backup then has that damage. The day is cluster time, so a wrong clock cannot shorten it.
 
-// KeptBackupLevel is the first level at which a restore copies its backup, to any node and into any volume.
-const KeptBackupLevel = 4
-
 const (
 	keepRestored = 24 * time.Hour
 	// maxCopiesOfVolume limits the copies that restores keep of one volume.
@@ -26,7 +23,10 @@ func (t *backupTable) isBeingRestored(c BackupCopy) bool {
 
 // keepBackupOf begins the day for which the backup of a restore is kept.
 func (s *state) keepBackupOf(r *Restore) {
-	if s.level < KeptBackupLevel || r.usesUpCopy() {
+	if s.oldRulesLackKeptBackups() {
+		return
+	}
+	if r.usesUpCopy() {
 		return
 	}
 	if r.Copy == 0 {
@@ -48,7 +48,7 @@ func mayShareFiles(a, b BackupCopy) bool { return compareCopies(a, b) == 0 && a.
 // checkKeptCopies refuses a restore of c that would keep too many copies, destroy a kept copy, or meet another restore
 // while one of the two uses up its copy.
 func (s *state) checkKeptCopies(r Restore, c BackupCopy) error {
-	if s.level < KeptBackupLevel {
+	if s.oldRulesLackKeptBackups() {
 		return nil
 	}
 	copies := s.backups.copiesOfSameVolume(c)

@@ -5,7 +5,6 @@ import (
 	"maps"
 
 	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -13,41 +12,6 @@ import (
 
 // This file changes several trees with one command, atomically. Every part of the batch is first checked
 // against the state that the other parts will leave. After these checks, no part can fail.
-
-// NeedsLevel implements Leveled.
-func (t Type) NeedsLevel() Need {
-	switch t {
-	case TypeBatch:
-		return Need{What: "a change of several trees at once", Level: 1}
-	case TypeEvict:
-		return Need{What: "a move of children whose node has other labels", Level: 1}
-	case TypeForget:
-		return Need{What: "forgetting a node", Level: 1}
-	case TypeNodeStops:
-		return Need{What: "children that leave a node while it stops", Level: 1}
-	case TypeJobTick, TypeRunJob:
-		return Need{What: "a job", Level: 1}
-	case TypeAccess:
-		return Need{What: "access for people and programs", Level: 1}
-	case TypeNetwork:
-		return Need{What: "a range of addresses for containers", Level: networkLevel}
-	case TypeBackup:
-		return Need{What: "a backup of volumes", Level: backupLevel}
-	case TypeMirror:
-		return Need{What: "a mirrored volume", Level: mirrorLevel}
-	case TypeExec:
-		return Need{What: "exec", Level: 2}
-	case TypeAudit:
-		return Need{What: "an event about a request", Level: audit.Level}
-	case TypeSites:
-		return Need{What: "settings and certificates of sites", Level: sitesLevel}
-	case TypeNotify:
-		return Need{What: "notify", Level: 1}
-	case TypeKeys, TypeSecret:
-		return Need{What: "secrets and keys in the cluster", Level: 1}
-	}
-	return Need{}
-}
 
 // validateBatch returns an error if the batch contains anything but well-formed applies and deletes.
 func (c *Command) validateBatch() error {
@@ -121,8 +85,8 @@ func (s *state) checkBatchConditions(batch []Command) (specsByName, error) {
 // specs that are applied together with spec, by tree name.
 func (v View) Refusal(spec *tree.Spec, others map[string]*tree.Spec) error {
 	one := []Command{{Type: TypeApplyTree, Tree: spec}}
-	if need := one[0].Needs(); need.Level > v.s.level {
-		return refusalError("level.needs", text(need.What), numberText(need.Level), numberText(v.s.level))
+	if err := v.s.checkNeeds(&one[0]); err != nil {
+		return err
 	}
 	next := specsByName{spec.Name: spec}
 	maps.Copy(next, others)
@@ -157,7 +121,7 @@ func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
 		}
 		t := s.trees[spec.Name]
 		if t != nil {
-			if err := t.CanEdit(tree.Edit{Spec: *spec, Members: s.membersFor(spec)}, s.level); err != nil {
+			if err := t.CanEdit(tree.Edit{Spec: *spec, Members: s.membersFor(spec)}); err != nil {
 				return err
 			}
 			continue

@@ -49,8 +49,7 @@ func Differ(ours, theirs link.Sum) error {
 	return &Diverged{Index: ours.Index, Ours: ours.Hash, Theirs: theirs.Hash}
 }
 
-// formSplit is the Form of a sum that says that no hash has a majority. Older builds treat it as an
-// unknown encoding, and compare nothing.
+// formSplit is the Form of a sum that says that no hash has a majority.
 const formSplit = "none"
 
 // Split returns the sum that a checksum entry carries if no hash has a majority.
@@ -115,7 +114,7 @@ func (m *Machine) storeChecksum(cmds []Command) error {
 	if len(m.sums.recent) >= maxSums {
 		m.sums.recent = slices.Delete(m.sums.recent, 0, len(m.sums.recent)-maxSums+1)
 	}
-	m.sums.recent = append(m.sums.recent, link.Sum{Index: m.s.index, Hash: hash, Form: forms[m.s.level]})
+	m.sums.recent = append(m.sums.recent, link.Sum{Index: m.s.index, Hash: hash, Form: m.s.currentForm()})
 	return nil
 }
 

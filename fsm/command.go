@@ -37,8 +37,7 @@ const (
 	TypeScale
 	TypeNodeHealth
 	TypePauseNode
-	// TypeLevel raises the level. The new level is in Scale.Size, a field that builds of level 0 know.
-	// So these builds report that they are too old, rather than that the entry is damaged.
+	// TypeLevel raises the level. The new level is in Scale.Size.
 	TypeLevel
 	TypeBatch
 	TypeEvict

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// monitoring is what the state keeps for metrics and notifications, from level 1 on.
+// monitoring is what the state keeps for metrics and notifications.
 type monitoring struct {
 	Counters  []treeCounters `cbor:"1,keyasint,omitempty"` // by tree
 	Notify    Notify         `cbor:"2,keyasint,omitzero"`
@@ -55,7 +55,7 @@ func (m *monitoring) findTreeCounters(treeName string) (int, bool) {
 
 // stepAndCount calls t.Step and adds its decisions to the counters.
 func (s *state) stepAndCount(t *supervisor.Tree, in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
-	if s.level == 0 {
+	if s.oldRulesLackCounters() {
 		return t.Step(in, at)
 	}
 	ev := childEventOf(in)

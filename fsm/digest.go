@@ -12,9 +12,8 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// This file computes the hash for a checksum entry. From level 1 on, the cost is proportional to what
-// has changed: each child and each record has a digest, and the hash is their sum. At level 0 the hash
-// is the SHA-256 of the whole snapshot, as builds of that level expect.
+// This file computes the hash for a checksum entry. The cost is proportional to what has changed: each
+// child and each record has a digest, and the hash is their sum.
 
 const (
 	// maxUnhashed is how many changes of children may wait for the next checksum. An entry that exceeds
@@ -60,7 +59,7 @@ func (h *hasher) Hash(v any, more string) supervisor.Digest {
 
 // computeChecksum returns a hash that depends only on the state.
 func (s *state) computeChecksum() (string, error) {
-	if s.level == 0 {
+	if s.oldRulesHashWholeSnapshot() {
 		return s.newImage().sha256Hex()
 	}
 	s.recheckTrees()

@@ -18,6 +18,7 @@
 //   - circuits.go, health.go: how bad nodes are distinguished from bad children
 //   - image.go, load.go: snapshots, which are written while Apply continues and read tree by tree
 //   - level.go, needs.go: how builds of different versions work together
+//   - old_rules*.go: what earlier releases did differently
 //   - prerequisites.go: nodes that cannot start a child
 //   - restore_other_cluster.go: restoring the state of another cluster
 //   - storm.go: the rate limit for restarts

@@ -11,12 +11,6 @@ import (
 // This file has the rule for runs on lost nodes (P35): a run is kept for as long as its node may return and its plain volumes
 // tie it to that node. A running migration needs no volumes for that. supervisor/kept.go says what that means within a tree.
 
-// keepLevel is the first level at which runs are kept.
-const keepLevel = 5
-
-// keepMigrationsLevel is the first level at which the runs of migrations are kept.
-const keepMigrationsLevel = 6
-
 // whyNotTied returns why the worker at path need not wait for a node, or "" if it can run nowhere else.
 func (s *state) whyNotTied(path, nodeID string) text {
 	if n := s.nodes[nodeID]; n == nil || n.State == NodeGone || n.Succeeded {
@@ -34,17 +28,24 @@ func (s *state) whyNotTied(path, nodeID string) text {
 }
 
 // workersTiedTo returns tree.NodeLost.Tied for a node.
-func (s *state) workersTiedTo(nodeID string) (paths []string) {
-	if s.level >= keepLevel {
-		paths = slices.Sorted(maps.Keys(s.volumesByPath))
+func (s *state) workersTiedTo(nodeID string) []string {
+	if s.oldRulesLackKeptRuns() {
+		return nil
 	}
-	if s.level >= keepMigrationsLevel {
-		for _, t := range s.trees { // order-free: sorted below
-			for _, c := range t.RunningMigrations() {
-				paths = append(paths, c.Path())
-			}
+	paths := slices.Sorted(maps.Keys(s.volumesByPath))
+	if s.oldRulesLackKeptMigrations() {
+		return s.filterTiedTo(nodeID, paths)
+	}
+	for _, t := range s.trees { // order-free: filterTiedTo sorts them
+		for _, c := range t.RunningMigrations() {
+			paths = append(paths, c.Path())
 		}
 	}
+	return s.filterTiedTo(nodeID, paths)
+}
+
+// filterTiedTo returns those of the workers that are on a node and can run nowhere else, sorted. It overwrites paths.
+func (s *state) filterTiedTo(nodeID string, paths []string) []string {
 	slices.Sort(paths)
 	return slices.DeleteFunc(slices.Compact(paths), func(path string) bool {
 		return s.placed.where[path] != nodeID || s.whyNotTied(path, nodeID) != ""

@@ -109,7 +109,7 @@ func (s *state) addEnvelope(e Envelope) {
 	}
 	next := *n
 	next.Envelope = e.Data
-	if len(n.Key) == 0 { // the record was written at a level that stored no keys
+	if len(n.Key) == 0 { // the node joined before the cluster had keys
 		next.Key, next.Ephemeral = e.Key, e.Ephemeral
 	}
 	s.putNode(&next)

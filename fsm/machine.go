@@ -11,7 +11,6 @@ import (
 
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/tree/message"
 )
 
 // Limits of the state (P15).
@@ -125,7 +124,7 @@ type placedChildren struct {
 type request struct {
 	ID   string `cbor:"1,keyasint"`
 	Code string `cbor:"2,keyasint,omitempty"`
-	Text string `cbor:"3,keyasint,omitempty"` // empty from level 1 on, if Code is enough
+	Text string `cbor:"3,keyasint,omitempty"` // may be empty if Code is enough
 }
 
 // New returns an empty machine.
@@ -187,23 +186,30 @@ func (m *Machine) Apply(index uint64, data []byte) ([]Result, error) {
 // stored answer.
 func (s *state) applyCommandOnce(c *Command) Result {
 	if c.Request == "" {
-		return s.dispatchCommand(c)
+		return s.applyCommand(c)
 	}
 	for _, r := range s.requests {
 		if r.ID == c.Request {
 			return Result{Err: r.storedError()}
 		}
 	}
-	res := s.dispatchCommand(c)
+	res := s.applyCommand(c)
 	if len(s.requests) >= MaxRequests {
 		s.requests = slices.Delete(s.requests, 0, len(s.requests)-MaxRequests+1)
 	}
 	r := newStoredRequest(c.Request, res.Err)
-	if s.level == 0 && res.Err != nil {
-		r.Text = s.storedText(message.Of(res.Err))
+	if s.oldRulesStoreSentences() {
+		r.Text = renderErrorInFirstWording(res.Err)
 	}
 	s.requests = append(s.requests, r)
 	return res
+}
+
+func (s *state) applyCommand(c *Command) Result {
+	if s.oldRulesApply() {
+		return s.dispatchByOldRules(c)
+	}
+	return s.dispatchCommand(c)
 }
 
 func (s *state) dispatchCommand(c *Command) Result {

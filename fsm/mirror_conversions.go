@@ -40,7 +40,7 @@ func (s *state) agreeOnMirrorSize(name string, sizeOf func(t *supervisor.Tree, p
 // mirrorSizeToKeep returns the MinMirrorSize of the generation with which a transfer replaces a volume.
 func (s *state) mirrorSizeToKeep(volume Volume, t Transfer) int64 {
 	switch {
-	case s.level < earlyCopyLevel || t.Kind == TransferImport:
+	case t.Kind == TransferImport:
 		return 0
 	case volume.Mirror.HasImage():
 		return volume.Mirror.Size
@@ -152,7 +152,7 @@ func (s *state) endConversion(volume Volume, c record.Change) Result {
 		}
 		s.appendVolumeRecord("mirror.failed", names, plainText(c.Why))
 	case isFilling:
-		m.IsNew = s.level >= earlyCopyLevel
+		m.IsNew = true
 		volume.Generation, volume.Opened, volume.Mark = c.Number, s.nextVolumeNumber(), 0
 		s.appendVolumeRecord("mirror.filled", names, plainText(volume.HomeName))
 	default:

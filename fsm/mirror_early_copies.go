@@ -8,17 +8,17 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps a long conversion from causing a long downtime or a rollback, from level 4 on. The home first makes an early
+// This file keeps a long conversion from causing a long downtime or a rollback. The home first makes an early
 // copy, while the workers run and their update waits. The conversion then copies only what has changed, and its time does not
 // count against the update's deadline. No data depends on these rules: a conversion works without an early copy too.
 
-// earlyCopyLevel is the first level that has early copies, record.Mirror.IsNew and Volume.MinMirrorSize.
-const earlyCopyLevel = 4
-
 // upcomingConversion reports whether a volume must be converted once its users are updated, and the size that they then ask for.
 func (s *state) upcomingConversion(volume Volume) (size int64, isUpcoming bool) {
+	if s.oldRulesLackEarlyCopies() {
+		return 0, false
+	}
 	size, isAgreed := s.agreeOnMirrorSize(volume.Name, func(t *supervisor.Tree, path string) int64 { return t.MirrorAfterUpdate(path, volume.Name) })
-	return size, s.level >= earlyCopyLevel && isAgreed && s.canConvert(volume, size)
+	return size, isAgreed && s.canConvert(volume, size)
 }
 
 // lacksEarlyCopy reports whether the users of a volume should keep running for its early copy.
@@ -89,13 +89,16 @@ func (s *state) prepareConversion(volume Volume, op record.Op) Result {
 // extendDeadlinesIfConverting restarts the deadlines of a tree's update, if a running node is converting one of its volumes, or
 // has yet to mount the result. It is called before a deadline is checked, and before each of these two steps ends.
 func (s *state) extendDeadlinesIfConverting(treeName string) (isExtended bool) {
+	if s.oldRulesLackEarlyCopies() {
+		return false
+	}
 	isConverting := func(volume Volume) bool {
 		m, home := volume.Mirror, s.nodes[volume.Home]
 		isBusy := m.IsConverting() || m.HasImage() && m.Epoch == 0 && !m.IsMounted
 		return isBusy && tree.TreeName(volume.Name) == treeName && home != nil && home.State == NodeAlive
 	}
 	t := s.trees[treeName]
-	if t == nil || s.level < earlyCopyLevel || !slices.ContainsFunc(s.volumes.Volumes, isConverting) {
+	if t == nil || !slices.ContainsFunc(s.volumes.Volumes, isConverting) {
 		return false
 	}
 	_, err := s.stepTree(t, tree.ExtendDeadlines{})

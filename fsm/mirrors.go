@@ -11,16 +11,10 @@ import (
 // This file applies the changes of mirrored volumes (P29). Package record has the rules for one volume. The rules here
 // involve the volume's home, its transfers, and the volumes that must stay on the same node.
 
-// mirrorLevel is the first level that has mirrors.
-const mirrorLevel = 3
-
 // maxMirrorRefusals is how many nodes a mirror remembers that could not be its standby.
 const maxMirrorRefusals = 8
 
 func (s *state) changeMirror(c *record.Change, by string) Result {
-	if s.level < mirrorLevel {
-		return Result{Err: tree.ErrStale}
-	}
 	volume, exists := s.volumes.find(c.Volume)
 	changed := false
 	switch {
@@ -139,16 +133,10 @@ func (v View) IsFailoverDue(volume Volume) bool {
 		return false
 	}
 	home, standby := v.s.nodes[volume.Home], v.s.nodes[volume.Mirror.Standby]
-	if standby == nil || !standby.Eligible() && !standby.IsOnlyDraining() {
+	if standby == nil || !standby.Eligible() && !standby.IsOnlyDraining() || v.isFaultyMirrorHost(standby.ID) {
 		return false
 	}
-	isDue := home == nil || home.Fenced && home.Paused == nil
-	if v.s.level >= record.FaultLevel {
-		if !v.CanMirror(standby.ID) {
-			return false
-		}
-		isDue = isDue || !v.CanMirror(volume.Home)
-	}
+	isDue := home == nil || home.Fenced && home.Paused == nil || v.isFaultyMirrorHost(volume.Home)
 	for _, other := range v.VolumesMovingWith(volume.Name) {
 		if !other.Mirror.IsProtected() || other.Home != volume.Home || other.Mirror.Standby != standby.ID {
 			return false
@@ -156,6 +144,14 @@ func (v View) IsFailoverDue(volume Volume) bool {
 		isDue = isDue || other.Mirror.Yielded
 	}
 	return isDue
+}
+
+// isFaultyMirrorHost reports whether a node that has a copy of a mirror cannot keep mirrors any more.
+func (v View) isFaultyMirrorHost(nodeID string) bool {
+	if v.s.oldRulesLackHostFaults() {
+		return false
+	}
+	return !v.CanMirror(nodeID)
 }
 
 // failOverIfOffered makes the standby the home of a volume and of those that move with it, once it has offered them all.
@@ -226,10 +222,11 @@ func (s *state) forceCopy(volume Volume, c record.Change, by string) Result {
 		other, _ := s.volumes.find(name)
 		next := other.Mirror.AfterForce()
 		next.Since, other.Mark = s.clock, 0 // the copy may be older than the last mark
-		next.Pair = s.nextVolumeNumber()    // a forced recovery may have lost higher numbers
-		if s.level >= record.FaultLevel {
-			next.Pair = max(next.Pair, other.Mirror.Pair+1)
-			next.ForcedPair, next.ForcedCopy = next.Pair, c.Copy
+		// A forced recovery may have lost higher numbers.
+		next.Pair = max(s.nextVolumeNumber(), other.Mirror.Pair+1)
+		next.ForcedPair, next.ForcedCopy = next.Pair, c.Copy
+		if s.oldRulesLackForcedPairs() {
+			s.forgetForcedPair(&next)
 		}
 		s.putOnNewHome(other, home, next)
 	}

@@ -27,6 +27,7 @@ type Leveled interface {
 
 var (
 	_ Leveled = Type(0)
+	_ Leveled = BackupOp("")
 	_ Leveled = VolumeOp("")
 	_ Leveled = Notify{}
 	_ Leveled = tree.Exit("")
@@ -34,6 +35,73 @@ var (
 	_ Leveled = tree.Job{}
 	_ Leveled = tree.Port{}
 )
+
+// NeedsLevel implements Leveled.
+func (t Type) NeedsLevel() Need {
+	switch t {
+	case TypeBatch:
+		return Need{What: "a change of several trees at once", Level: 1}
+	case TypeEvict:
+		return Need{What: "a move of children whose node has other labels", Level: 1}
+	case TypeForget:
+		return Need{What: "forgetting a node", Level: 1}
+	case TypeNodeStops:
+		return Need{What: "children that leave a node while it stops", Level: 1}
+	case TypeJobTick, TypeRunJob:
+		return Need{What: "a job", Level: 1}
+	case TypeAccess:
+		return Need{What: "access for people and programs", Level: 1}
+	case TypeNetwork:
+		return Need{What: "a range of addresses for containers", Level: networkLevel}
+	case TypeBackup:
+		return Need{What: "a backup of volumes", Level: backupLevel}
+	case TypeMirror:
+		return Need{What: "a mirrored volume", Level: mirrorLevel}
+	case TypeExec:
+		return Need{What: "exec", Level: 2}
+	case TypeAudit:
+		return Need{What: "an event about a request", Level: auditLevel}
+	case TypeSites:
+		return Need{What: "settings and certificates of sites", Level: sitesLevel}
+	case TypeNotify:
+		return Need{What: "notify", Level: 1}
+	case TypeKeys, TypeSecret:
+		return Need{What: "secrets and keys in the cluster", Level: 1}
+	}
+	return Need{}
+}
+
+// NeedsLevel implements Leveled.
+func (op BackupOp) NeedsLevel() Need {
+	if op == BackupStop {
+		return Need{What: "cancelling a backup", Level: repositoryLevel}
+	}
+	return Need{}
+}
+
+// NeedsLevel implements Leveled.
+func (op VolumeOp) NeedsLevel() Need {
+	if op == VolumeMarks || op == VolumeAccept {
+		return Need{What: "noticing and accepting older copies of volumes", Level: markLevel}
+	}
+	return Need{}
+}
+
+// NeedsLevel implements Leveled. A leader of version 0.4 would post JSON to a receiver of plain text.
+func (n Notify) NeedsLevel() Need {
+	if n.Format == "text" {
+		return Need{What: "the format text", Level: 4}
+	}
+	return Need{}
+}
+
+// checkNeeds refuses a command that needs a higher level than the state has.
+func (s *state) checkNeeds(c *Command) error {
+	if need := c.Needs(); need.Level > s.level {
+		return refusalError("level.needs", text(need.What), numberText(need.Level), numberText(s.level))
+	}
+	return nil
+}
 
 // Needs returns the part of the command that needs the highest level; the zero Need if level 0 is
 // enough.

@@ -10,12 +10,6 @@ import (
 // This file holds what the containers' network needs from the log: addresses that no two nodes share, and one setting for
 // the firewalls. Everything else about that network is a hint (package internal/container/netmap).
 
-// networkLevel is the first level that has a ContainerNetwork.
-const networkLevel = 3
-
-// dockerUserLevel is the first level that has ContainerNetwork.DockerUser.
-const dockerUserLevel = 4
-
 // ContainerNetwork is the range from which containers get their addresses, and its division among the nodes. A value
 // is replaced, never modified.
 type ContainerNetwork struct {
@@ -44,9 +38,6 @@ type NetworkChange struct {
 func (v View) ContainerNetwork() ContainerNetwork { return v.s.network }
 
 func (s *state) changeNetwork(c *NetworkChange, by string) Result {
-	if s.level < networkLevel {
-		return Result{Err: tree.ErrStale}
-	}
 	if c.DockerUser != nil {
 		return s.setDockerUser(*c.DockerUser, by)
 	}
@@ -68,9 +59,6 @@ func (s *state) changeNetwork(c *NetworkChange, by string) Result {
 }
 
 func (s *state) setDockerUser(isOn bool, by string) Result {
-	if s.level < dockerUserLevel {
-		return Result{Err: tree.ErrStale}
-	}
 	if isOn == s.network.DockerUser {
 		return Result{}
 	}
@@ -87,7 +75,10 @@ func (s *state) setDockerUser(isOn bool, by string) Result {
 // enableDockerUserInNewCluster turns the setting on if no node has joined yet. In an existing cluster, the rules of the chain
 // could cut running containers off.
 func (s *state) enableDockerUserInNewCluster() {
-	if len(s.nodes) == 0 && s.level >= dockerUserLevel {
+	if s.oldRulesLackDockerUser() {
+		return
+	}
+	if len(s.nodes) == 0 {
 		s.network.DockerUser = true
 	}
 }

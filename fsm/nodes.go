@@ -118,7 +118,7 @@ func (s *state) applyNodeUp(in *NodeUp) Result {
 	res.Decisions = append(res.Decisions, s.sendMembersToTrees()...)
 	settled, hadKeptRuns := s.settleKeptRuns(n, old != nil && old.Boot != n.Boot, in.Lives)
 	res.Decisions = append(res.Decisions, settled...)
-	unreported := !in.Reported || s.level < 2 // the previous agent may have made restarts that the log lacks
+	unreported := !in.Reported // the previous agent may have made restarts that the log lacks
 	if old != nil && old.Boot != n.Boot && (old.State == NodeAlive || old.Unfenced() || hadKeptRuns) {
 		res.Decisions = append(res.Decisions, s.stepAllTrees(tree.NodeLost{
 			Node: n.ID, Reason: string(newMessage("agent-restarted")), Keep: in.Lives, Restarted: true,
@@ -131,9 +131,6 @@ func (s *state) applyNodeUp(in *NodeUp) Result {
 	return res
 }
 
-// restartTimeLevel is the first level at which a record has RestartedAt.
-const restartTimeLevel = 7
-
 // continueRecord fills in what the new record n of a returning node takes over from its old record.
 func (s *state) continueRecord(n, old *Node) {
 	n.Draining, n.Health, n.Paused, n.RestartedAt = old.Draining, old.Health, old.Paused, old.RestartedAt
@@ -141,7 +138,7 @@ func (s *state) continueRecord(n, old *Node) {
 		n.Since = old.Since
 		n.Stopping = old.Stopping && old.Boot == n.Boot
 	}
-	if s.level >= restartTimeLevel && old.Boot != n.Boot && !old.NeverStarted() {
+	if old.Boot != n.Boot && !old.NeverStarted() {
 		n.RestartedAt = s.clock
 	}
 }
@@ -375,10 +372,10 @@ func (s *state) setDraining(in *NodeRef, by string) Result {
 	if !in.On {
 		s.appendNodeRecord(&next, "node.undrained", plainText(by))
 		ds := s.sendMembersToTrees()
-		if s.level >= 2 {
-			ds = append(ds, s.stepAllTrees(tree.Undrain{Node: n.ID})...)
+		if s.oldRulesLackUndrain() {
+			return Result{Decisions: ds}
 		}
-		return Result{Decisions: ds}
+		return Result{Decisions: append(ds, s.stepAllTrees(tree.Undrain{Node: n.ID})...)}
 	}
 	s.appendNodeRecord(&next, "node.draining", plainText(by))
 	ds := s.sendMembersToTrees()

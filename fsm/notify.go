@@ -12,14 +12,6 @@ type Notify struct {
 	Outbox string `cbor:"4,keyasint,omitempty"`
 }
 
-// NeedsLevel implements Leveled. A leader of version 0.4 would post JSON to a receiver of plain text.
-func (n Notify) NeedsLevel() Need {
-	if n.Format == "text" {
-		return Need{What: "the format text", Level: 4}
-	}
-	return Need{}
-}
-
 // NotifyChange replaces the setting with Set. If Set is nil it replaces only the outbox, provided that
 // the URL of the setting still has the given Version.
 type NotifyChange struct {

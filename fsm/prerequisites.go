@@ -11,7 +11,7 @@ import (
 )
 
 // This file tracks the prerequisites that a node lacks to start a child, such as its program, its user
-// or its directory. From level 1 on, a child that a node cannot start goes to another node, and this
+// or its directory. A child that a node cannot start goes to another node, and this
 // does not count as a restart.
 //
 // The lack is stored in the node's record for a while, and the node gets no child with the same

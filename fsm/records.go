@@ -51,11 +51,11 @@ func (s *state) appendRecord(r Record) {
 	s.digests.newRecords++
 }
 
-// recordDecision adds a decision to the stream. From level 1 on, its sentence is stored only in the
-// decision, and not again in the record.
+// recordDecision adds a decision to the stream. Its sentence is stored only in the decision,
+// and not again in the record.
 func (s *state) recordDecision(d *tree.Decision) {
 	r := Record{Kind: KindDecision, Decision: d}
-	if s.level == 0 {
+	if s.oldRulesStoreSentences() {
 		r.Sentence = d.Sentence
 	}
 	s.appendRecord(r)

@@ -12,9 +12,6 @@ import (
 // This file has what a cluster takes over from the backup of another cluster in addition to the trees:
 // secrets, grants, the receiver of notifications, and the wall times of the history.
 
-// fullRestoreLevel is the level from which the rules in this file and in restore_children.go apply.
-const fullRestoreLevel = 2
-
 // origin is what the state remembers about the other clusters whose backups were restored in it.
 type origin struct {
 	// Clusters has their ids, oldest first.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/tree/message"
 )
 
 // This file restores a state that was saved in another cluster, for example a cluster whose machines
@@ -35,10 +34,6 @@ func (snap *snapshot) detachFromCluster(clock time.Duration, secrets []Sealed) {
 
 // adoptForeignState turns s, the state that was built from snap, into the next state of this cluster.
 func (s *state) adoptForeignState(snap *snapshot, saved savedNodes, current *state, notifyURL Sealed) error {
-	if s.level < fullRestoreLevel {
-		s.adoptForeignTrees(current)
-		return nil
-	}
 	s.adoptForeignSettings(snap, current, notifyURL)
 	names := slices.AppendSeq(slices.Clone(snap.Origin.NodeNames), maps.Values(saved.nameByID)) // order-free: sorted below
 	slices.Sort(names)
@@ -63,10 +58,8 @@ func (s *state) adoptForeignTrees(current *state) {
 	s.pos = 0
 	s.wall = max(s.wall, current.wall)
 	later := s.clock - current.clock
-	if s.level >= fullRestoreLevel {
-		for i := range s.records {
-			s.records[i].Time += later
-		}
+	for i := range s.records {
+		s.records[i].Time += later
 	}
 	for _, n := range current.nodes { // order-free: each is copied alone
 		next := *n
@@ -82,9 +75,6 @@ func (s *state) adoptForeignTrees(current *state) {
 		s.openCircuit(id, text(current.circuits[id].Why))
 	}
 	why := newMessage("cluster.restored", plainText(from))
-	if s.level == 0 {
-		why = plainText(message.Today.Words(why))
-	}
 	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(why)})
 	s.stepAllTrees(tree.ResumeNode{Node: from, By: string(newMessage("by-cluster")), Why: string(why), Draining: s.drainingNodeIDs()})
 	s.stepAllTrees(tree.NodeLost{Node: from, Reason: string(why)})

@@ -13,9 +13,6 @@ import (
 // This file holds the settings and the certificates of HTTPS sites, and checks the URLs of a tree against the rest of the
 // cluster. Package internal/https/issuer decides when a certificate changes.
 
-// sitesLevel is the first level that has Sites.
-const sitesLevel = 3
-
 // maxCertificates leaves room for the certificates of hosts that no tree has any more.
 const maxCertificates = 2 * site.MaxHosts
 
@@ -110,8 +107,6 @@ func (s *Sites) findCertificate(host string) (int, bool) {
 
 func (s *state) changeSites(c *SitesChange, by string) Result {
 	switch {
-	case s.level < sitesLevel:
-		return Result{Err: tree.ErrStale}
 	case c.Settings != nil:
 		return Result{Err: s.setSiteSettings(*c.Settings, c.EABKey, by)}
 	case c.Account != nil:

@@ -13,14 +13,14 @@ import (
 // This file lets a host keep the user's own certificate until the cluster has got one for it. The certificate is copied in the
 // log entry that removes it from the routes, so no node is ever without it, and the secret may be changed or removed at once.
 
-// keptCertificatesLevel is the first level that copies certificates.
-const keptCertificatesLevel = 4
-
 // keepOwnCertificates copies the certificate of each host that has lost its secret because the routes of t have changed. before
 // has the previous routes of t. A new host takes the certificate of the wildcard that has served it.
 func (s *state) keepOwnCertificates(t *supervisor.Tree, before []site.Route) {
+	if s.oldRulesLackKeptCertificates() {
+		return
+	}
 	hasSameCertificate := func(a, b site.Route) bool { return a.URL == b.URL && a.Secret == b.Secret }
-	if s.level < keptCertificatesLevel || !t.Gone() && slices.EqualFunc(before, t.Routes(), hasSameCertificate) {
+	if !t.Gone() && slices.EqualFunc(before, t.Routes(), hasSameCertificate) {
 		return
 	}
 	routes := View{s: s}.Routes()

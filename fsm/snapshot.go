@@ -35,18 +35,16 @@ type snapshot struct {
 	Storm      time.Duration `cbor:"14,keyasint,omitempty"`
 	Faults     []fault       `cbor:"15,keyasint,omitempty"`
 	Circuits   []circuit     `cbor:"16,keyasint,omitempty"`
-	// From level 1 on.
+
 	Access  Access   `cbor:"17,keyasint,omitzero"`
 	Keys    Keys     `cbor:"18,keyasint,omitzero"`
 	Secrets []Sealed `cbor:"19,keyasint,omitempty"`
 
 	Monitoring monitoring `cbor:"25,keyasint,omitzero"`
 
-	// From level 2 on.
 	Origin  origin      `cbor:"31,keyasint,omitzero"`
 	Volumes volumeTable `cbor:"32,keyasint,omitzero"`
 
-	// From level 3 on.
 	Network ContainerNetwork `cbor:"40,keyasint,omitzero"`
 	Backups backupTable      `cbor:"41,keyasint,omitzero"`
 
@@ -129,9 +127,8 @@ func unknownSchemaError(schema int) error {
 // already built, in addition to snap.Trees.
 func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	s := newState()
-	s.level = int(snap.Schema) - Schema
-	if s.level < 0 || s.level > MaxLevel {
-		return s, unknownSchemaError(int(snap.Schema))
+	if err := s.loadLevel(int(snap.Schema)); err != nil {
+		return s, err
 	}
 	s.clusterID = snap.ClusterID
 	s.generation = snap.Generation
@@ -217,19 +214,17 @@ func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wa
 		if err != nil {
 			return nil, err
 		}
-		if m.s.level >= fullRestoreLevel { // the past of this cluster follows the saved past, so that no time is in both
-			clock = snap.Clock + max(m.s.clock, now)
-		}
+		clock = snap.Clock + max(m.s.clock, now) // the past of this cluster follows the saved past, so that no time is in both
 		snap.detachFromCluster(clock, secrets)
 	}
 	s, err := snap.buildState()
 	if err != nil {
 		return nil, err
 	}
-	if s.level > m.s.level {
-		return nil, fmt.Errorf("cannot restore a snapshot of level %d: the cluster is at level %d; finish its upgrade first", s.level, m.s.level)
+	if err := s.adoptLevel(&m.s); err != nil {
+		return nil, err
 	}
-	s.level, s.clock = m.s.level, clock
+	s.clock = clock
 	left := s.nodesThatLeftLater(&m.s)
 	s.keepCurrentAccess(&m.s)
 	s.keepCurrentSites(&m.s)
@@ -249,7 +244,7 @@ func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wa
 	if err != nil {
 		return nil, err
 	}
-	if by != "" && s.level > 0 {
+	if by != "" {
 		s.index = max(s.index, m.s.index) + 1
 		s.pos = 0
 		s.wall = max(s.wall, m.s.wall)

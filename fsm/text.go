@@ -8,9 +8,9 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// This file builds the texts that are stored in the state, as package supervisor does for trees. At
-// level 0 they are stored as sentences in the wording of version 0.1. From level 1 on they are stored as
-// messages: an id and its arguments. Readers always get the current wording.
+// This file builds the texts that are stored in the state, as package supervisor does for trees. They
+// are stored as messages: an id and its arguments. A stored text may also be a whole sentence. Readers always
+// get the current wording of a message.
 
 // text is a message or plain text. Use plainText for strings that come from outside this package.
 type text = message.Text
@@ -25,9 +25,9 @@ func durationText(d time.Duration) text { return text(d.String()) }
 
 func refusalError(id string, args ...text) error { return message.Refuse(tree.ErrRefused, id, args...) }
 
-// storedText returns a text in the form that the state stores at its current level.
+// storedText returns a text in the form in which the state stores it.
 func (s *state) storedText(what text) string {
-	if s.level == 0 {
+	if s.oldRulesStoreSentences() {
 		return message.First.Words(what)
 	}
 	return string(what)

@@ -114,10 +114,7 @@ func (t *volumeTable) transferIndex(generation uint64) int {
 }
 
 func (s *state) changeVolumes(c *VolumeChange, by string) Result {
-	if s.level < volumeLevel {
-		return Result{Err: tree.ErrStale}
-	}
-	if s.level >= markLevel && c.Op == VolumeMarks {
+	if c.Op == VolumeMarks {
 		return s.recordMarks(c.Marks)
 	}
 	if i := s.volumes.transferIndex(c.Transfer); i >= 0 {
@@ -132,7 +129,7 @@ func (s *state) changeVolumes(c *VolumeChange, by string) Result {
 	if c.Op == VolumeRemove {
 		return s.removeVolume(c.Volumes[0], by)
 	}
-	if s.level >= markLevel && c.Op == VolumeAccept {
+	if c.Op == VolumeAccept {
 		return s.acceptOlderCopy(c.Volumes[0], by)
 	}
 	t, err := s.newTransfer(c, by)
@@ -265,7 +262,7 @@ func (s *state) commitTransfer(t Transfer) {
 			next.ID, next.MinMirrorSize = old.ID, s.mirrorSizeToKeep(old, t)
 			next.Created = old.Created
 			next.BeganEmpty = old.BeganEmpty && t.Kind != TransferImport
-		} else if s.level >= volumeOriginLevel {
+		} else {
 			next.Created = tree.WallTime(s.wall)
 			next.BeganEmpty = t.Kind == TransferCreate
 		}

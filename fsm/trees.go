@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -187,7 +186,7 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	if v.Version > 0 {
 		return s.revertToVersion(t, v, by)
 	}
-	if s.level >= 2 && v.Verb == VerbRollout+string(tree.RolloutRevert) && v.Path == t.Name() {
+	if v.Verb == VerbRollout+string(tree.RolloutRevert) && v.Path == t.Name() {
 		switch version, err := t.RevertTarget(); {
 		case err != nil:
 			return Result{Err: err}
@@ -221,10 +220,7 @@ func (s *state) dropRevisions(name string, numbers []int, by string) Result {
 	}
 	s.copyTreeForImages(t)
 	for _, number := range t.DropVersions(numbers) {
-		dropped := newMessage("tree.revision-dropped", text(t.Name()), numberText(number))
-		if s.level >= audit.Level {
-			dropped = newMessage("tree.revision-dropped", text(t.Name()), numberText(number), plainText(by))
-		}
+		dropped := newMessage("tree.revision-dropped", text(t.Name()), numberText(number), plainText(by))
 		s.appendRecord(Record{Kind: KindTree, Sentence: s.storedText(dropped)})
 	}
 	s.pruneEncrypted(t.Name())
@@ -266,8 +262,8 @@ func (s *state) scalePool(in *Scale, by string) Result {
 	}
 	c, found := t.Find(in.Path)
 	hasReplicas := found && c.Spec() != nil && c.Spec().Replicas > 0
-	getsReplicas := found && s.level >= 3 && c.Worker()
-	if hasReplicas && s.level >= 2 || getsReplicas {
+	getsReplicas := found && c.Worker()
+	if hasReplicas || getsReplicas {
 		if total := s.countChildrenExcept(nil) + min(in.Size, tree.MaxChildren) - c.Len(); in.Size > c.Len() && total > MaxLives {
 			return Result{Err: refusalError("cluster.children", numberText(total), numberText(MaxLives))}
 		}
@@ -295,7 +291,7 @@ func (s *state) inputForVerb(v *Verb, by string) (tree.Input, error) {
 	case VerbAdvance:
 		return tree.Advance{}, nil
 	}
-	if v.Verb == VerbRetry && s.level >= 2 {
+	if v.Verb == VerbRetry {
 		return tree.Retry{Path: v.Path, Use: v.Use}, nil
 	}
 	if word, ok := strings.CutPrefix(v.Verb, VerbRollout); ok {

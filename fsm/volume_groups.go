@@ -11,8 +11,7 @@ import (
 )
 
 // This file finds the groups of workers that shared volumes link. All volumes of a group have one home, and move in
-// one transfer. Groups are derived from the specs of the workers, and are not stored. Only a tree file of level 3 can
-// have shared volumes, so there are no groups below that level.
+// one transfer. Groups are derived from the specs of the workers, and are not stored.
 
 // VolumeGroup has the volumes that are linked because a worker lists several of them, if at least one of these volumes
 // is shared. A value is never modified.

@@ -13,22 +13,11 @@ import (
 // state records a mark only after it is on the home's disk. So the current copy always has at least the recorded mark,
 // and a copy with a lower mark is an older copy.
 
-// markLevel is the first level that records marks.
-const markLevel = 3
-
-// These operations need level 3.
+// These operations are about marks.
 const (
 	VolumeMarks  VolumeOp = "marks"  // by the leader, to record Marks
 	VolumeAccept VolumeOp = "accept" // by an operator, for one volume: its home may use an older copy
 )
-
-// NeedsLevel implements Leveled.
-func (op VolumeOp) NeedsLevel() Need {
-	if op == VolumeMarks || op == VolumeAccept {
-		return Need{What: "noticing and accepting older copies of volumes", Level: markLevel}
-	}
-	return Need{}
-}
 
 // VolumeMark is the mark that the home of a volume has on its disk.
 type VolumeMark struct {

@@ -22,12 +22,6 @@ import (
 // MaxVolumes is the maximum number of volumes in a cluster.
 const MaxVolumes = 1000
 
-// volumeLevel is the first level that has volumes.
-const volumeLevel = 2
-
-// volumeOriginLevel is the first level that records when and how a volume was created.
-const volumeOriginLevel = 5
-
 // Volume is the replicated record of a volume.
 type Volume struct {
 	// Name is the full name, such as shop/pgdata.
@@ -59,7 +53,7 @@ type Volume struct {
 	// have a lower size, as after a rollback, into which the data would not fit.
 	MinMirrorSize int64 `cbor:"81,keyasint,omitempty" level:"4"`
 	// Created is when the volume got its ID. It tells two volumes apart whose IDs are equal, because the machines were put
-	// back to snapshots in between. It is 0 if the volume was created below level 5.
+	// back to snapshots in between. It is 0 if that is not known.
 	Created tree.WallTime `cbor:"90,keyasint,omitempty" level:"5"`
 	// BeganEmpty is set if the volume was created empty, and no import or restore has given it the data of another volume.
 	BeganEmpty bool `cbor:"91,keyasint,omitempty" level:"5"`

@@ -6,8 +6,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has the one rule that admits a planned disruption of a worker, from level 2 on: an update, a rollback, a
-// new value of a secret, a rolling restart, a changed watched file, a drain or a rebalance (P24).
+// This file has the one rule that admits a planned disruption of a worker: an update, a rollback, a new value of a
+// secret, a rolling restart, a changed watched file, a drain or a rebalance (P24).
 //
 //   - A worker that does not serve may always be disrupted, since nothing is lost.
 //   - An instance that serves may be disrupted while fewer than Parallel instances of its child are out of service,
@@ -17,9 +17,6 @@ import (
 // The move of workers that share volumes is exempt, because they must all be down at once (volumes.go).
 //
 // turns.go asks this rule about each worker that waits. It also limits how many workers try a change at once.
-
-// admissionLevel is the first level that has this rule.
-const admissionLevel = 2
 
 // placementWait is how long a worker waits for a node before the tree concludes that no node has room for it. The
 // leader places a worker that fits within milliseconds.

@@ -8,7 +8,7 @@ import (
 )
 
 // This file makes an update wait until the leader has seen each updated worker answer requests. It applies only to an Edit or
-// a Secrets input with a site.Baseline. Only the API of a cluster at level 4 adds one, so nothing else waits for a verdict.
+// a Secrets input with a site.Baseline. Only the API adds one, so nothing else waits for a verdict.
 
 // minAnswerTime is how long after MinReady a worker may still pass, even if its Deadline is earlier.
 const minAnswerTime = 15 * time.Second

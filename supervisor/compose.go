@@ -7,8 +7,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about trees that were applied as a Compose project, which needs level 5. Their migrations are protected
-// (migrations.go), and an updated worker can fail the update even after its trial.
+// This file is about trees that were applied as a Compose project. Their migrations are protected (migrations.go),
+// and an updated worker can fail the update even after its trial.
 
 // dependencyGrace is how long after a dependency has come back its restart still explains a crash.
 const dependencyGrace = 5 * time.Second

@@ -6,14 +6,14 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about updates that add or remove a mirror, from level 4 on. The volumes must then be converted, which takes as
+// This file is about updates that add or remove a mirror. The volumes must then be converted, which takes as
 // long as their size demands. A worker that serves keeps running when its turn has come, until package fsm releases it.
 
-// conversionLevel is the first level at which an update waits for conversions.
-const conversionLevel = 4
-
 func (t *Tree) waitsForEarlyCopy(n *node) bool {
-	if t.level < conversionLevel || n.nextSpec == nil || !n.hasVolumes() || !n.life.isServing() || !t.rollout.isActive() {
+	if t.oldRulesLackEarlyCopies() {
+		return false
+	}
+	if n.nextSpec == nil || !n.hasVolumes() || !n.life.isServing() || !t.rollout.isActive() {
 		return false
 	}
 	return (n.spec.Program.Mirror > 0) != (n.nextSpec.Program.Mirror > 0) && !slices.Contains(t.rollout.Released, n.path)

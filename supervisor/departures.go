@@ -14,9 +14,6 @@ import (
 // restarts soon after, the worker does not restart there, but waits for a node. The leader then sends it back
 // (cluster/decide/returns.go).
 
-// departureLevel is the first level at which workers remember their departures.
-const departureLevel = 7
-
 // departureLifetime is how long a departure counts. It covers nodes that begin to stop within a minute, and need another
 // minute for their children. Cluster time stands still while the cluster is off.
 const departureLifetime = 2 * time.Minute
@@ -51,7 +48,10 @@ func (t *Tree) setDeparture(n *node, d *departure) {
 
 // rememberDeparture notes that n's node shuts down, unless n is only there because another node has just done so.
 func (t *Tree) rememberDeparture(n *node) {
-	if t.level >= departureLevel && n.mayReturn() && n.nodeBeforeShutdown(t.at.Time) == "" {
+	if t.oldRulesLackDepartures() {
+		return
+	}
+	if n.mayReturn() && n.nodeBeforeShutdown(t.at.Time) == "" {
 		t.setDeparture(n, &departure{Node: n.life.Node, At: t.at.Time})
 	}
 }

@@ -40,7 +40,7 @@ import (
 //     node may still report, so that the report is stale (loan.Forgotten). The log remembers a few
 //     previous lives of a child, and prefers lives on nodes for which restarts are reserved. Any other
 //     node restarts only the latest of these lives, and has reported its restarts.
-//     There is one exception, from level 2 on: the agent shut down cleanly, and the leader had
+//     There is one exception: the agent shut down cleanly, and the leader had
 //     acknowledged every restart that it made (fsm.NodeUp.Reported). These restarts are counted, and the
 //     agent makes no more. The next agent inherits no delegated restarts: it gets new ones with its
 //     orders, computed from a window that has the counted restarts, so 1 holds for it. In this case
@@ -222,13 +222,9 @@ func (t *Tree) setReservedRestarts(n *node, loans []loan) {
 	}
 }
 
-// expiryLevel is the first level at which reservations expire on time. Below it, they are dropped only at the child's next
-// failure. They then add up over months, until the child's node may make no restart by itself.
-const expiryLevel = 5
-
 // nextReservationExpiry returns the first time at which a reservation has expired.
 func (t *Tree) nextReservationExpiry() (at time.Duration, ok bool) {
-	if t.level < expiryLevel {
+	if t.oldRulesLackExpiry() {
 		return 0, false
 	}
 	for n := range t.reserving { // order-free: the minimum
@@ -243,7 +239,7 @@ func (t *Tree) nextReservationExpiry() (at time.Duration, ok bool) {
 
 // expireReservations drops the reservations that have expired, so that new orders delegate these restarts again.
 func (t *Tree) expireReservations() {
-	if t.level < expiryLevel {
+	if t.oldRulesLackExpiry() {
 		return
 	}
 	for _, n := range slices.SortedFunc(maps.Keys(t.reserving), compareStartOrder) {

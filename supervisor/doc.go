@@ -100,6 +100,7 @@
 //   - history.go, fold.go: the decisions that are stored for a child
 //   - digest.go, copy.go: support for checksums and snapshots
 //   - local.go, library_edits.go, library_positions.go: supervision of goroutines in one process
+//   - old_rules*.go: what earlier releases did differently
 //
 // # Guarantees
 //
@@ -107,8 +108,7 @@
 //     escalation, may be a separate decision. Epochs only grow (P1).
 //   - No restart limit is exceeded, even with restarts by disconnected nodes: the failure that would
 //     exceed it escalates (P3, P10). The only other failure that escalates is a fatal one, which does
-//     not count as a restart. From level 2 on, a lost node or a change that is being rolled out only delays
-//     a restart.
+//     not count as a restart. A lost node or a change that is being rolled out only delays a restart.
 //   - One event leads to at most one decision (P7): a repeated event gets ErrStale.
 //   - A child that an operator stopped stays stopped (P11), even if its group restarts.
 //   - The next life of an exclusive child starts only when the previous life is known to be over (P13).

@@ -9,9 +9,8 @@ import (
 
 // This file is about workers that must leave a node which still runs.
 //
-// If the node is shutting down, they all leave at once. So they did for any drain below level 2. From level 2 on, the
-// drain of an operator plans the moves (planned.go), except for three kinds of workers. Only the leader knows when these
-// may leave, and it then proposes an Evict:
+// If the node is shutting down, they all leave at once. The drain of an operator plans the moves (planned.go),
+// except for three kinds of workers. Only the leader knows when these may leave, and it then proposes an Evict:
 //
 //   - In edition 2, a worker leaves only if another node has room for it.
 //   - A worker with volumes leaves when they have been copied (volumes.go).
@@ -22,7 +21,7 @@ import (
 // onDrain makes the lives on a node stop there and start elsewhere.
 func (t *Tree) onDrain(in tree.Drain) error {
 	cause := tree.Cause{Kind: tree.CauseDrain, Path: in.Node, Detail: cmp.Or(in.Why, string(newMessage("draining")))}
-	byOperator := in.Why == "" && t.level >= admissionLevel
+	byOperator := in.Why == ""
 	var leaving []*node
 	for _, n := range t.workersOnHost(in.Node) {
 		if in.Why != "" {
@@ -54,6 +53,9 @@ func (t *Tree) onDrain(in tree.Drain) error {
 
 // waitsForEvict reports whether n stays on a node that an operator drains, until the leader says that it may leave.
 func (t *Tree) waitsForEvict(n *node, force bool) bool {
+	if t.oldRulesLackTurns() {
+		return false
+	}
 	if n.job != nil || n.parent == nil || n.life.isAtRest() {
 		return false
 	}
@@ -85,10 +87,6 @@ func (t *Tree) onEvict(in tree.Evict) error {
 		return tree.ErrStale
 	}
 	slices.SortFunc(leaving, compareStartOrder)
-	if t.level < admissionLevel {
-		t.restartDisplaced(leaving, startOptions{reason: string(tree.CauseNodes)}, cause)
-		return nil
-	}
 	t.restartDisplaced(eachNode, startOptions{reason: string(tree.CauseDrain)}, cause)
 	t.stopSparingVolumeUsers(leaving)
 	t.planMoves(leaving, in.To, cause)

@@ -16,26 +16,24 @@ import (
 // siblings, a new child starts, and a removed child stops and leaves the tree.
 func (t *Tree) onEdit(in tree.Edit) error {
 	sh := t.shapeForEdit(&in)
-	if err := t.validateEdit(in.Spec, sh, t.level); err != nil {
+	if err := t.validateEdit(in.Spec, sh); err != nil {
 		return err
 	}
 	t.members = sh.Members
 	base := t.spec
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Base: &base, Policies: updatePolicies(sh.WithScaledWorkers(in.Spec).Expand())}
-	if t.level >= admissionLevel {
-		r.BaseRevision = t.Version()
-	}
+	r.BaseRevision = t.Version()
 	if old := t.rollout; old.isActive() && old.Base != nil {
 		r.Base, r.BaseRevision, r.Stopped = old.Base, old.BaseRevision, old.Stopped
 	}
-	if old := t.rollout; old.isActive() && t.level >= admissionLevel && old.Phase != tree.RolloutReverting && t.continuesRollout(in.Spec) {
+	if old := t.rollout; old.isActive() && old.Phase != tree.RolloutReverting && t.continuesRollout(in.Spec) {
 		r.Begun, r.Approved = old.Begun, old.Approved
 		r.keepHalted(old, old.Paused != "")
 		if equalJSON(&t.spec, &in.Spec) {
 			r.Done = old.Done
 		}
 	}
-	r.Approved = r.Approved || in.Restores > 0 && t.level >= admissionLevel // a rollback has no canaries
+	r.Approved = r.Approved || in.Restores > 0 // a rollback has no canaries
 	var restored *Version
 	if in.Restores > 0 {
 		restored = t.restoredRevision(in.Restores)
@@ -52,9 +50,9 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	return nil
 }
 
-// CanEdit returns the error that Step would return for the Edit at the given level. It changes nothing.
-func (t *Tree) CanEdit(in tree.Edit, level int) error {
-	return t.validateEdit(in.Spec, t.shapeForEdit(&in), level)
+// CanEdit returns the error that Step would return for the Edit. It changes nothing.
+func (t *Tree) CanEdit(in tree.Edit) error {
+	return t.validateEdit(in.Spec, t.shapeForEdit(&in))
 }
 
 func (t *Tree) shapeForEdit(in *tree.Edit) tree.Shape {
@@ -69,6 +67,9 @@ func (t *Tree) shapeForEdit(in *tree.Edit) tree.Shape {
 // or nil; that child restarts at once. r is the rollout that follows if children have to wait for their
 // update. restored is the result of restoredRevision for a rollback, and otherwise nil.
 func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause tree.Cause, r *rollout) {
+	if t.oldRulesLackTurns() {
+		r.forgetProgress()
+	}
 	sh := t.shapeForSpec(&spec)
 	wasFailed := t.failed
 	t.failed, t.rollout = false, r
@@ -116,7 +117,7 @@ func (t *Tree) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, fai
 }
 
 // validateEdit returns an error if the tree cannot take the spec s. It changes nothing.
-func (t *Tree) validateEdit(s tree.Spec, sh tree.Shape, level int) error {
+func (t *Tree) validateEdit(s tree.Spec, sh tree.Shape) error {
 	switch err := s.Validate(); {
 	case t.deleting:
 		return refusalError("deleting", text(t.spec.Name))
@@ -128,7 +129,7 @@ func (t *Tree) validateEdit(s tree.Spec, sh tree.Shape, level int) error {
 	if err := checkSizeOnNodes(&s, len(sh.Members)); err != nil {
 		return refusalError("spec", message.Of(err))
 	}
-	return t.validateFormChanges(s.Name, sh.Expand(s).Children, level)
+	return t.validateFormChanges(s.Name, sh.Expand(s).Children)
 }
 
 // edit is the state of an Edit while it is being carried out.
@@ -264,7 +265,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 	}
 	waited := n.nextSpec != nil
 	previous := former{Program: n.spec.Program, Placement: n.spec.Placement, Exclusive: n.exclusive, Revision: int(n.previousRevision)}
-	if !waited && e.t.level >= admissionLevel {
+	if !waited {
 		previous.Revision = e.t.revisionBefore
 	}
 	n.nextSpec = nil
@@ -290,18 +291,18 @@ func sameRestartRules(a, b *tree.ChildSpec) bool {
 }
 
 // sameProgram reports whether a process that was started with the program before can keep running under
-// the program after. From level 1 on, the stop signal and the grace period may differ, since the node
-// takes them from the latest order. From level 2 on, so may the maximum age of logs.
+// the program after. The stop signal, the grace period and the maximum age of logs may differ, since the
+// node takes them from the latest order.
 func (t *Tree) sameProgram(before, after *tree.Program) bool {
-	if t.level == 0 {
-		return equalJSON(before, after)
+	if t.oldRulesRestartForLogAge() {
+		return t.sameProgramByOldRules(before, after)
 	}
 	rest := *after
 	rest.StopSignal, rest.Grace = before.StopSignal, before.Grace
 	if before.Mirror > 0 && after.Mirror > 0 { // a mirror grows while it is in use
 		rest.Mirror = before.Mirror
 	}
-	if t.level >= 2 && equalJSON(before.Log.WithMaxAge(0), after.Log.WithMaxAge(0)) {
+	if equalJSON(before.Log.WithMaxAge(0), after.Log.WithMaxAge(0)) {
 		rest.Log = before.Log
 	}
 	return equalJSON(before, &rest)

@@ -1,9 +1,6 @@
 package supervisor
 
-import (
-	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/tree/message"
-)
+import "github.com/selfware/selfware/tree"
 
 // resolvedEvent is a ChildEvent from within this package. It carries the child, which saves a lookup by
 // path.
@@ -30,10 +27,13 @@ func (t *Tree) onEvent(ev tree.ChildEvent, nodeUsable bool) error {
 }
 
 func (t *Tree) onWorkerEvent(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+	if t.oldRulesApply() {
+		t.dropUnknownEventFields(&ev)
+	}
 	if !n.isWorker() || n.life.Epoch != ev.Epoch || !n.life.mayHaveProcess() || n.life.Stranded || ev.Restarts < n.life.Alone {
 		return tree.ErrStale
 	}
-	if t.reportsUnhealthy(&ev) {
+	if reportsUnhealthy(&ev) {
 		return t.onUnhealthy(n, ev)
 	}
 	switch ev.Type {
@@ -50,7 +50,7 @@ func (t *Tree) onWorkerEvent(n *node, ev tree.ChildEvent, nodeUsable bool) error
 		t.onFenced(n, ev)
 		return nil
 	case tree.EventAsked:
-		if ev.Silent && t.level > 0 {
+		if ev.Silent {
 			return t.onMissingHeartbeat(n, nodeUsable)
 		}
 		return t.onChildRequest(n, ev, nodeUsable)
@@ -71,12 +71,12 @@ func (t *Tree) onSpawned(n *node, ev tree.ChildEvent) error {
 
 func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 	l := n.life
-	if ev.NewPID && t.level > 0 && l.Phase == tree.PhaseRunning && l.PID != ev.PID {
+	if ev.NewPID && l.Phase == tree.PhaseRunning && l.PID != ev.PID {
 		l.PID = ev.PID
 		t.setLife(n, l)
 		return nil
 	}
-	if !ev.NewPID && t.level >= admissionLevel && l.Phase == tree.PhaseRunning {
+	if !ev.NewPID && l.Phase == tree.PhaseRunning {
 		return t.onReadiness(n, ev.NotReady)
 	}
 	if l.Phase != tree.PhaseStarting {
@@ -84,7 +84,7 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 	}
 	l.Phase, l.Spawned, l.PID = tree.PhaseRunning, true, ev.PID
 	t.setLife(n, l)
-	if ev.NotReady != "" && t.level >= admissionLevel {
+	if ev.NotReady != "" {
 		_ = t.onReadiness(n, ev.NotReady) // it has just begun to serve, so this is not stale
 	}
 	if !t.recordFirstStartCompactly(n, tree.VerdictUp) {
@@ -215,7 +215,7 @@ func (t *Tree) endWithoutRestart(n *node, e endOutcome) {
 		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.said"))
 	case e.verdict == tree.VerdictFail:
 		t.endWorkerForGood(n, tree.VerdictFail, e.cause, newMessage("failed.said"))
-	case e.finished && e.daemonized && t.level > 0:
+	case e.finished && e.daemonized:
 		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.left", text(n.spec.RestartType)))
 	case e.finished:
 		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished", text(n.spec.RestartType)))
@@ -303,20 +303,12 @@ func (t *Tree) recordDecisionOn(n *node, host string, v tree.Verdict, c tree.Cau
 // storeDecision adds d to n's history and to the result of the current Step.
 func (t *Tree) storeDecision(n *node, d tree.Decision) {
 	n.life.Reason = ""
-	if t.storesSentences() {
-		t.renderForLevel0(n, &d)
+	if t.oldRulesStoreSentences() {
+		t.renderInFirstWording(n, &d)
 	}
 	t.addToHistory(n, &d)
 	if !t.rootDecisionsOnly || n == t.root {
 		t.out = append(t.out, d)
 	}
 	t.markChanged(n)
-}
-
-// renderForLevel0 turns the messages in d into the sentences that level 0 stores. At that level, n's
-// life also has a copy of the sentence.
-func (t *Tree) renderForLevel0(n *node, d *tree.Decision) {
-	worded := *d // Word makes its receiver escape to the heap; the copy spares other levels that cost
-	t.buf = worded.Word(message.First, t.buf)
-	*d, n.life.Reason = worded, worded.Sentence
 }

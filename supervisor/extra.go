@@ -51,13 +51,14 @@ func (t *Tree) extrasForSpec(spec *tree.Spec) map[string]int {
 	return kept
 }
 
-// retryExtras lets instances start first again although an extra instance could not run. From level 7 on, each Edit does
-// that, because a halted update may be replaced long after the lack of room has ended.
+// retryExtras lets instances start first again although an extra instance could not run. Each Edit does that,
+// because a halted update may be replaced long after the lack of room has ended.
 func (t *Tree) retryExtras() {
-	if t.level >= servedLevel {
-		t.extras = maps.Clone(t.extras)
-		maps.DeleteFunc(t.extras, func(_ string, count int) bool { return count == noRoomForExtras })
+	if t.oldRulesLackExtraRetries() {
+		return
 	}
+	t.extras = maps.Clone(t.extras)
+	maps.DeleteFunc(t.extras, func(_ string, count int) bool { return count == noRoomForExtras })
 }
 
 // addExtra gives the supervisor of instances s one more extra instance.

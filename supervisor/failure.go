@@ -64,13 +64,6 @@ func (t *Tree) restartAfterExactDelay(n *node, cause tree.Cause, before tree.Bud
 // restart policy applies unchanged.
 func (t *Tree) SetPace(p tree.Pace) { t.pace = p }
 
-// SetLevel sets the level whose rules later Steps follow. What a Step leaves in the State is a storage
-// format, and all replicas must write the same bytes. Level 0 has the rules of commit 042555e. From
-// level 1 on, decisions are stored as messages, and Step also returns them as messages: see
-// Decision.InWords. Level 2 has the rules of admission.go and trial.go. NextAt depends on the level too, so set
-// it after FromState.
-func (t *Tree) SetLevel(level int) { t.level = level }
-
 func (t *Tree) rateLimitDelay(n *node, delay time.Duration) (time.Duration, text) {
 	if t.pace == nil {
 		return delay, ""

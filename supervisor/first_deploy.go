@@ -8,14 +8,11 @@ import (
 )
 
 // This file is about a *correction*: an update of a Compose project whose first deploy has not finished. No revision of
-// such a project has worked, so from level 6 on, only an operator rolls a correction back. A correction that fails is
+// such a project has worked, so only an operator rolls a correction back. A correction that fails is
 // halted. A correction that a running migration holds up stays pending, and continues when that run is over. served.go has
 // an exception for the services that work already.
 
-// deployLevel is the first level that has the rules of this file and of old_forms.go.
-const deployLevel = 6
-
-// firstDeployStage says how far the first deploy of a Compose project has come. It is empty below deployLevel.
+// firstDeployStage says how far the first deploy of a Compose project has come. It is empty until that is known.
 type firstDeployStage string
 
 const (
@@ -23,8 +20,13 @@ const (
 	firstDeployFinished   firstDeployStage = "finished"
 )
 
-// hasDeployRules reports whether the tree is a Compose project at deployLevel or later.
-func (t *Tree) hasDeployRules() bool { return t.compose.IsProject && t.level >= deployLevel }
+// hasDeployRules reports whether the rules for the deploys of a Compose project apply to the tree.
+func (t *Tree) hasDeployRules() bool {
+	if t.oldRulesLackDeployRules() {
+		return false
+	}
+	return t.compose.IsProject
+}
 
 // isCorrecting reports whether the rollout is a correction.
 func (t *Tree) isCorrecting() bool {
@@ -51,7 +53,7 @@ func (t *Tree) isFirstDeployUnfinished(minReady time.Duration) bool {
 		switch base := t.RollbackSpec(); {
 		case !t.isEssential(n):
 			return false
-		case base != nil: // the level has risen during this update, which may have added n
+		case base != nil: // tracking began during this update, which may have added n
 			previous, _ := childAt(*base, n.pathInSpec())
 			return previous != nil && n.isServiceUnstarted()
 		}

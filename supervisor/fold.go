@@ -7,8 +7,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps a crash loop from pushing its own cause out of a history. From level 1 on, a decision
-// that repeats an earlier decision is merged with it: see Decision.Count.
+// This file keeps a crash loop from pushing its own cause out of a history. A decision that repeats
+// an earlier decision is merged with it: see Decision.Count.
 
 // foldWithin is the longest time between two equal decisions that are merged, not counting a back-off.
 // Decisions that are further apart keep their own times.

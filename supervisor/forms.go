@@ -9,38 +9,38 @@ import (
 // This file is about an Edit that changes the form of a child: a single worker becomes a set of
 // instances or a supervisor, or the reverse. The path stays the same, so this is a restart of the child:
 // the processes of the old form end first, then the new form starts. If an operator had stopped the
-// child, it stays stopped. Such an Edit is refused at level 0, and while a paused process of the child
-// runs. takeover.go has the one case in which the two forms overlap, and old_forms.go postpones the change.
+// child, it stays stopped. Such an Edit is refused while a paused process of the child runs.
+// takeover.go has the one case in which the two forms overlap, and old_forms.go postpones the change.
 //
 // The workers of the old form leave the tree, like workers that an Edit removes. If the path of such a
 // worker now belongs to a supervisor, Tree.byPath has the supervisor, so the worker is kept in
 // Tree.outgoing until it has stopped.
 
-// validateFormChanges returns an error if a child would change its form and that is not
-// allowed. At level 0 it is never allowed. From level 1 on it is refused only if a process of the child
-// runs during a pause, since that process must keep running.
-func (t *Tree) validateFormChanges(parent string, children []tree.ChildSpec, level int) error {
+// validateFormChanges returns an error if a child would change its form and that is not allowed.
+func (t *Tree) validateFormChanges(parent string, children []tree.ChildSpec) error {
 	for i := range children {
 		c := &children[i]
 		path := parent + "/" + c.ID
-		switch n := t.byPath[path]; {
-		case n == nil || n.isWorker() == (c.Program != nil) && n.spec.Many() == c.Many() && (n.job != nil) == (c.Job != nil):
-		case level > 0:
-			if err := n.refuseNewFormIfPaused(); err != nil {
-				return err
-			}
-		case !n.isWorker() && c.Program == nil:
-			return refusalError("kind.supervisor", text(path))
-		case c.Many() || n.spec.Many():
-			return refusalError("kind.instances", text(path))
-		default:
-			return refusalError("kind.worker", text(path))
+		if err := t.validateFormChange(t.byPath[path], c); err != nil {
+			return err
 		}
-		if err := t.validateFormChanges(path, c.Children, level); err != nil {
+		if err := t.validateFormChanges(path, c.Children); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// validateFormChange refuses to give the child n, which may be nil, another form while one of its processes runs during a
+// pause, since that process must keep running.
+func (t *Tree) validateFormChange(n *node, c *tree.ChildSpec) error {
+	if n == nil || n.isWorker() == (c.Program != nil) && n.spec.Many() == c.Many() && (n.job != nil) == (c.Job != nil) {
+		return nil
+	}
+	if t.oldRulesLackFormChanges() {
+		return n.refuseAnyNewForm(c)
+	}
+	return n.refuseNewFormIfPaused()
 }
 
 // refuseNewFormIfPaused returns an error if a paused process runs at or below n.
@@ -198,7 +198,10 @@ func (t *Tree) countOldFormWorkers() {
 // waitsForOldForm reports whether n, or a supervisor above n, still has workers of its old form that are
 // stopping.
 func (t *Tree) waitsForOldForm(n *node) bool {
-	if len(t.oldFormWorkers) == 0 || t.level == 0 {
+	if t.oldRulesLackFormChanges() {
+		return false
+	}
+	if len(t.oldFormWorkers) == 0 {
 		return false
 	}
 	for x := n; x != nil; x = x.parent {

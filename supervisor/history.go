@@ -139,10 +139,15 @@ func (t *Tree) addToHistory(n *node, d *tree.Decision) {
 		return
 	}
 	t.unpacked = append(n.history.unpack(n.path, t.unpacked[:0]), *d)
-	ds := t.unpacked
-	if t.level > 0 {
-		ds = foldHistory(ds)
+	if t.oldRulesLackFolding() {
+		t.setHistory(n, t.unpacked)
+		return
 	}
+	t.setHistory(n, foldHistory(t.unpacked))
+}
+
+// setHistory makes the last HistoryLimit decisions of ds the history of n.
+func (t *Tree) setHistory(n *node, ds []tree.Decision) {
 	var f decisionFields
 	t.buf = t.buf[:0]
 	for i := max(0, len(ds)-HistoryLimit); i < len(ds); i++ {

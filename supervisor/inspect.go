@@ -110,7 +110,7 @@ func (c Inspected) StartReason() tree.CauseKind { return tree.CauseKind(c.n.life
 func (c Inspected) Spawned() bool { return c.n.life.Spawned }
 
 // NotReady returns why a running worker fails its readiness check, and since when. The reason is empty if
-// the worker is ready, and always below level 2.
+// the worker is ready.
 func (c Inspected) NotReady() (reason string, since time.Duration) {
 	if r := c.n.life.Readiness; r != nil {
 		return r.NotReady, r.Since

@@ -120,9 +120,10 @@ func (t *Tree) recordAttempt(n *node) {
 
 func (t *Tree) storeRunResult(n *node, run tree.JobRun, result tree.RunStatus, reason text) {
 	run.Status, run.Reason, run.Ended = result, string(reason), t.wall
-	if t.level >= 2 {
-		n.job.Totals = Job{n}.Totals()
-		n.job.Totals.addRun(run)
+	n.job.Totals = Job{n}.Totals()
+	n.job.Totals.addRun(run)
+	if t.oldRulesLackJobTotals() {
+		n.job.Totals = JobTotals{}
 	}
 	n.job.Done = lastN(append(n.job.Done, run), max(n.spec.Job.Keep, minStoredResults))
 }

@@ -104,7 +104,7 @@ func (t *Tree) onJobDue(n *node, in tree.JobTick) {
 		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", newMessage("job.missed")))
 	case full != "":
 		n.job.Skipped++
-		if t.level >= 2 && n.life.mayHaveProcess() {
+		if n.life.mayHaveProcess() {
 			n.job.Attempt.SkippedDue, n.job.Attempt.SkippedAt = in.Due, t.at.Time
 		}
 		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", full))

@@ -48,7 +48,7 @@ func (j Job) AttemptSince() time.Duration { return j.n.job.Attempt.Since }
 
 // JobTotals summarizes the runs of a job that have ended.
 type JobTotals struct {
-	// These count the runs by result, since the cluster has reached level 2.
+	// These count the runs by result.
 	Succeeded int `json:"succeeded,omitempty"`
 	Failed    int `json:"failed,omitempty"`
 	TimedOut  int `json:"timed_out,omitempty"`
@@ -58,7 +58,7 @@ type JobTotals struct {
 	LastDuration time.Duration `json:"last_duration,omitempty"`
 }
 
-// Totals summarizes the ended runs. Below level 2 it only knows the last success among the stored runs.
+// Totals summarizes the ended runs. If no totals are stored, it only knows the last success among the stored runs.
 func (j Job) Totals() JobTotals {
 	totals := j.n.job.Totals
 	if totals != (JobTotals{}) {

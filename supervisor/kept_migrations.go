@@ -2,7 +2,7 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// This file keeps the run of a migration while its node is lost, from level 6 on, so that no second copy starts.
+// This file keeps the run of a migration while its node is lost, so that no second copy starts.
 //
 // Unlike the lives of kept.go, such a life must outlast deploys and rollbacks, and go on holding them back. So it is not
 // set aside, but *stranded*: it keeps its phase, and all rules of migrations.go still apply to it. Like the other kept
@@ -22,8 +22,11 @@ func (t *Tree) RunningMigrations() (workers []Inspected) {
 // mustStrand reports whether n is a migration that its lost node may go on running. That includes a migration in its
 // back-off, which the node ends by itself, and a migration whose order to stop may not have arrived.
 func (t *Tree) mustStrand(n *node) bool {
+	if t.oldRulesLackDeployRules() {
+		return false
+	}
 	l := &n.life
-	return t.level >= deployLevel && t.indexOfMigration(n) >= 0 && !l.Exclusive && !l.isEndedByOperator()
+	return t.indexOfMigration(n) >= 0 && !l.Exclusive && !l.isEndedByOperator()
 }
 
 // isEndedByOperator reports whether the life is stopping because an operator has stopped or restarted it.

@@ -42,3 +42,20 @@ func TestNewRulesNeedLevel1(t *testing.T) {
 		}
 	}
 }
+
+func TestNewSecretContinuesHaltedRolloutBelowLevel2(t *testing.T) {
+	for level, want := range map[int]tree.RolloutPhase{1: tree.RolloutUpdating, 2: tree.RolloutHalted} {
+		p := newPlayerAt(t, level, "shop update=1:10s\n  a secret=shop/db\n  b secret=shop/db", "secrets shop/db=1", "start", "settle", "secrets shop/db=2")
+		p.input(tree.Rollout{Path: "shop", Verb: tree.RolloutPause, By: "ann"})
+		p.play("secrets shop/db=3")
+		status, _ := p.tree.Rollout()
+		p.expect(string(want), status.Phase)
+	}
+}
+
+func TestFencedWorkerThatStaysHasItsOwnMessageFromLevel2(t *testing.T) {
+	for level, want := range map[int]string{1: "uprooted", 2: "uprooted.waits"} {
+		p := newPlayerAt(t, level, "shop\n  a exclusive stays", "start", "settle", "fenced shop/a")
+		p.expect(string(newMessage(want)), p.tree.lastDecision(p.tree.byPath["shop/a"]).Sentence)
+	}
+}

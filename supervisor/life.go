@@ -27,7 +27,7 @@ func (t *Tree) setLife(n *node, l life) {
 		l.Phase, l.Node = tree.PhaseStarting, t.host
 	}
 	l.Away = l.Phase == tree.PhasePending && t.isHomeNodeAway(n)
-	if old.Phase != l.Phase || old.Epoch != l.Epoch && t.level >= admissionLevel {
+	if t.entersPhase(&old, &l) {
 		l.Since, l.Readiness = t.at.Time, nil
 	}
 	if l.Phase != tree.PhaseStopping {
@@ -51,6 +51,14 @@ func (t *Tree) setLife(n *node, l life) {
 	}
 	t.queueForOrder(n)
 	t.markChanged(n)
+}
+
+// entersPhase reports whether next has another phase than old, or is another life in the same phase.
+func (t *Tree) entersPhase(old, next *life) bool {
+	if t.oldRulesKeepPhaseTime() {
+		return old.Phase != next.Phase
+	}
+	return old.Phase != next.Phase || old.Epoch != next.Epoch
 }
 
 // queueForOrder adds n to the queue that releaseOrders checks, if n's order has not been given yet.

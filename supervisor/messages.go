@@ -8,9 +8,8 @@ import (
 )
 
 // This file builds the texts of decisions and errors. They are messages: an id and its arguments
-// (package message). From level 1 on, a tree in a cluster stores the messages. At level 0 it stores the
-// sentences that level 0 has for them. An in-process tree stores messages too, since most are never
-// read. Readers always get the current wording.
+// (package message). A tree stores the messages, and renders them only when they are read. A stored text
+// may also be a whole sentence. Readers always get the current wording of a message.
 
 // text is a message or plain text. Convert a string to it directly only if the string cannot begin with
 // the mark of a message: paths, our own names, numbers. Use plainText for all other strings.
@@ -33,13 +32,9 @@ func specError(id string, args ...text) error { return message.Refuse(nil, id, a
 // renderText returns t in the current wording.
 func renderText(t text) string { return message.Today.Words(t) }
 
-// storesSentences reports whether the tree stores rendered sentences, as at level 0, rather than
-// messages.
-func (t *Tree) storesSentences() bool { return t.level == 0 && t.host == "" }
-
-// textToStore returns a text in the form in which the state stores it at the tree's level.
+// textToStore returns a text in the form in which the state stores it.
 func (t *Tree) textToStore(what text) string {
-	if t.storesSentences() {
+	if t.oldRulesStoreSentences() {
 		return message.First.Words(what)
 	}
 	return string(what)

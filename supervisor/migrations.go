@@ -86,7 +86,7 @@ func (t *Tree) recordSuccesses() {
 }
 
 // hasMigrated reports whether n is a migration whose newest program has succeeded, even if it now runs again, as for a
-// new secret. It is false below level 6.
+// new secret.
 func (t *Tree) hasMigrated(n *node) bool {
 	program := t.compose.Succeeded[n.path]
 	return program != nil && t.sameProgramExceptSecrets(program, cmp.Or(n.nextSpec, n.spec).Program)
@@ -110,7 +110,10 @@ func (n *node) isAtOrBelow(path string) bool { return strings.HasPrefix(n.path+"
 
 // findProtector returns a running migration that is n or needs n, or nil.
 func (t *Tree) findProtector(n *node) *node {
-	mayWork := n.life.isAtWork() || t.level >= deployLevel && n.life.Kept != nil
+	if t.oldRulesLeaveUnprotected(n) {
+		return nil
+	}
+	mayWork := n.life.isAtWork() || n.life.Kept != nil
 	for _, m := range t.compose.Migrations {
 		if y := t.workerOf(m); y != nil && y.life.isAtWork() && mayWork && (y == n || slices.ContainsFunc(m.Needs, n.isAtOrBelow)) {
 			return y
@@ -173,7 +176,15 @@ func (t *Tree) setSpared(n *node, isSpared bool) {
 	}
 }
 
-// stopSparingVolumeUsers ends the removed workers that share a volume with workers that must move, from level 6 on. The
+// interruptSpared lets the order to stop go to n for a restart or a move, even if an edit has spared n.
+func (t *Tree) interruptSpared(n *node) {
+	if t.oldRulesLackDeployRules() {
+		return
+	}
+	t.setSpared(n, false)
+}
+
+// stopSparingVolumeUsers ends the removed workers that share a volume with workers that must move. The
 // last pass of the move waits for every user, so the others would be down for the rest of the migration.
 func (t *Tree) stopSparingVolumeUsers(moving []*node) {
 	for _, n := range t.leavingNodes() {
@@ -181,8 +192,8 @@ func (t *Tree) stopSparingVolumeUsers(moving []*node) {
 		sharesVolume := func(y *node) bool {
 			return y.life.Node == n.life.Node && slices.ContainsFunc(y.volumeNames(), isOwn)
 		}
-		if t.level >= deployLevel && n.life.Spared && slices.ContainsFunc(moving, sharesVolume) {
-			t.setSpared(n, false)
+		if n.life.Spared && slices.ContainsFunc(moving, sharesVolume) {
+			t.interruptSpared(n)
 		}
 	}
 }

@@ -164,9 +164,6 @@ func (t *Tree) isRenewedInThisStep(n *node) bool {
 	return n.isWorker() && (n.life.Epoch == t.epoch || n.life.Phase == tree.PhaseStopping && n.life.Next == t.epoch)
 }
 
-// standbyMessageLevel is the first level at which the decision about a worker with a mirror mentions its standby.
-const standbyMessageLevel = 6
-
 // restartOneDisplaced gives a new life to a child that lost its node or must leave it.
 func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	host := n.life.Node
@@ -186,11 +183,14 @@ func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 		verdict, what = tree.VerdictRestart, "uprooted"
 	}
 	waitsForVolumes := n.hasVolumes() && strings.HasPrefix(r.reason, string(tree.CauseNodeLost))
-	if (n.spec.Stays || waitsForVolumes) && !r.stay && t.level >= admissionLevel {
+	if (n.spec.Stays || waitsForVolumes) && !r.stay {
 		what = "uprooted.waits"
 	}
-	if waitsForVolumes && !r.stay && n.spec.Program.Mirror > 0 && t.level >= standbyMessageLevel {
+	if waitsForVolumes && !r.stay && n.spec.Program.Mirror > 0 {
 		what = "uprooted.mirror"
+	}
+	if t.oldRulesApply() {
+		what = t.chooseOldDisplacedMessage(n, r, what)
 	}
 	if r.wasKept {
 		verdict, what = tree.VerdictRestart, "kept.ends"

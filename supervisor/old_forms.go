@@ -6,7 +6,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file postpones a change of form (forms.go) in the deploy of a Compose project, from level 6 on. Until the
+// This file postpones a change of form (forms.go) in the deploy of a Compose project. Until the
 // StartsAfter of a service is met, the tree supervises the service's old form in place of the form in the spec. The old
 // workers wait like any workers before their turn: they restart, move and keep their volumes, and a rollback does not
 // touch them. But instead of taking turns, they all give way to the new form at once.

@@ -198,7 +198,7 @@ func (t *Tree) onDelete(in tree.Delete) error {
 // onRestart restarts one worker (restart_child in OTP), or everything below a supervisor. With in.Group
 // it also restarts the siblings that the strategy names. These restarts do not count.
 func (t *Tree) onRestart(in tree.Restart) error {
-	if n := t.byPath[in.Path]; t.level >= deployLevel && n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
+	if n := t.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
 		return t.onStop(tree.Stop{Path: in.Path, By: in.By}) // the spec has no next run for it
 	}
 	n, err := t.findStartable(in.Path)
@@ -220,9 +220,7 @@ func (t *Tree) onRestart(in tree.Restart) error {
 	case n.down != "" || n.isWorker() && !n.life.isActive() && n.life.isSettled():
 		err = t.onStart(tree.Start{Path: in.Path, By: in.By})
 	case n.isWorker():
-		if t.level >= deployLevel {
-			t.setSpared(n, false)
-		}
+		t.interruptSpared(n)
 		if !n.life.isRestarting() { // otherwise it already restarts, and its group waits for it
 			t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseOperator)})
 		}
@@ -239,7 +237,7 @@ func (t *Tree) onRestart(in tree.Restart) error {
 // workersToRestartInTurns returns the workers of a rolling restart of n, or nothing if the restart is not a rolling
 // one. A rolling restart leaves out jobs, and workers that are stopped, finished or paused.
 func (t *Tree) workersToRestartInTurns(n *node, in tree.Restart) []*node {
-	if t.level < admissionLevel || in.Group || in.AtOnce || !in.Rolling && !t.takesTurnsByDefault(n) {
+	if in.Group || in.AtOnce || !in.Rolling && !t.takesTurnsByDefault(n) {
 		return nil
 	}
 	return slices.DeleteFunc(n.workersInSubtree(), func(w *node) bool {
@@ -250,7 +248,10 @@ func (t *Tree) workersToRestartInTurns(n *node, in tree.Restart) []*node {
 
 // takesTurnsByDefault reports whether an operator's restart or move of n handles its workers in turns.
 func (t *Tree) takesTurnsByDefault(n *node) bool {
-	return t.level >= admissionLevel && t.spec.Edition >= tree.EditionServices && !n.isWorker() &&
+	if t.oldRulesLackTurns() {
+		return false
+	}
+	return t.spec.Edition >= tree.EditionServices && !n.isWorker() &&
 		slices.ContainsFunc(n.workersInSubtree(), func(w *node) bool { return w.instanceParentPath() != "" })
 }
 

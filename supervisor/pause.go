@@ -399,7 +399,7 @@ func (w *resumption) moveOffDrainingNode(host string) {
 	var leaving []*node
 	for _, n := range t.workersOnHost(host) {
 		switch l := n.life; {
-		case !w.resumed[n], t.level >= admissionLevel && t.waitsForEvict(n, false):
+		case !w.resumed[n], t.waitsForEvict(n, false):
 		case l.Phase == tree.PhaseStopping:
 			l.Stay = false
 			t.setLife(n, l)
@@ -410,9 +410,5 @@ func (w *resumption) moveOffDrainingNode(host string) {
 		}
 	}
 	cause := tree.Cause{Kind: tree.CauseDrain, Path: host, Detail: string(newMessage("draining"))}
-	if t.level >= admissionLevel {
-		t.planDrain(leaving, cause)
-		return
-	}
-	t.restartDisplaced(leaving, r, cause)
+	t.planDrain(leaving, cause)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about planned restarts and moves, from level 2 on. A rolling restart or a changed watched file plans a
+// This file is about planned restarts and moves. A rolling restart or a changed watched file plans a
 // restart. A drain, a rebalance or a changed label plans a move. The worker keeps running until turns.go gives it its
 // turn. If it restarts or leaves its node for another reason before that, its turn has begun.
 //
@@ -120,6 +120,10 @@ func (t *Tree) planRestarts(workers []*node, cause tree.Cause) {
 
 // planMoves plans a move of the workers, and begins those whose turn it is. to is a node, or empty for any other node.
 func (t *Tree) planMoves(workers []*node, to string, cause tree.Cause) {
+	if t.oldRulesLackTurns() {
+		t.moveAllAtOnce(workers, cause)
+		return
+	}
 	for _, n := range workers {
 		t.setPlannedMove(n, &plannedMove{Cause: cause, From: n.life.Node, To: to, Since: t.at.Time})
 	}

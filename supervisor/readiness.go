@@ -6,7 +6,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about the readiness of running workers, which nodes report from level 2 on. A worker *serves* if it
+// This file is about the readiness of running workers, which nodes report. A worker *serves* if it
 // is up and ready. Readiness never restarts a worker. It only decides when others may be restarted (admission.go).
 
 // readiness is the last change in the readiness of a life. It is replaced, never modified.

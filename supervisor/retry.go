@@ -13,7 +13,7 @@ import (
 // ends when the child stays up, or when an operator or a change restarts it.
 //
 // The usual reason for such failures is that another child is down. So the leader watches the addresses that the child
-// uses, and proposes a Retry when one of them serves again. From level 7 on, it also watches the children that the child
+// uses, and proposes a Retry when one of them serves again. It also watches the children that the child
 // starts after. A server may be up before it accepts requests, so such an early retry does not lengthen the wait if it fails.
 
 // useSlack is how long before a failure a used child may have come up, and still count as news for the child that
@@ -141,7 +141,7 @@ func (t *Tree) Retrying() (all []tree.Retrying) {
 // listServersBefore returns the paths of the children that n starts after, directly or not. It leaves out migrations, which
 // serve nobody while they run. The children below a supervisor start only after each other, so it has no such servers.
 func (t *Tree) listServersBefore(n *node) (paths []string) {
-	if t.level < dependencyLevel || n.parent == nil {
+	if n.parent == nil {
 		return nil
 	}
 	todo := []*node{n.childInSpec()}
@@ -176,10 +176,7 @@ func (t *Tree) onRetry(in tree.Retry) error {
 	if n == nil || !t.waitsForRetry(n) || n.latestRetry().At <= t.at.Time {
 		return tree.ErrStale
 	}
-	early := retry{At: t.at.Time, Delay: n.latestRetry().Delay, UpAfter: t.at.Time}
-	if t.level >= dependencyLevel {
-		early.Planned = n.plannedRetryTime()
-	}
+	early := retry{At: t.at.Time, Delay: n.latestRetry().Delay, UpAfter: t.at.Time, Planned: n.plannedRetryTime()}
 	t.setRetry(n, &early)
 	cause := tree.Cause{Kind: tree.CauseRetry, Detail: string(newMessage("retry.used", plainText(in.Use)))}
 	if n == t.root {

@@ -6,10 +6,8 @@ import (
 )
 
 func TestEarlyRetryFollowsStartsAfter(t *testing.T) {
-	for level, want := range map[int]string{6: "[]", dependencyLevel: "[t/db]"} {
-		p := newPlayerAt(t, level, migratingTree, "boot nodes=(n1)", "exit t/migrate", "settle", "crash t/web")
-		p.expect(want, p.tree.Retrying()[0].Uses)
-	}
+	p := newPlayerAt(t, dependencyLevel, migratingTree, "boot nodes=(n1)", "exit t/migrate", "settle", "crash t/web")
+	p.expect("[t/db]", p.tree.Retrying()[0].Uses)
 }
 
 // Each worker starts after the two workers before it, so there are thousands of ways from the last to the first.

@@ -15,16 +15,19 @@ func (t *Tree) revisionOf(n *node) int {
 	case t.host != "" || n.parent == nil:
 		return 0
 	case n.nextSpec != nil:
-		return cmp.Or(int(n.previousRevision), t.edits) // the number is not stored below level 2
+		return cmp.Or(int(n.previousRevision), t.edits) // a stored rollout may lack the number
 	}
 	return t.Version()
 }
 
-// keepProvenRevision gives the new instance n the revision from before the rollout, from level 2 on. n then waits for
+// keepProvenRevision gives the new instance n the revision from before the rollout. n then waits for
 // its update like the other instances, so adding instances does not spread a change that may fail (P24).
 func (e *edit) keepProvenRevision(n *node) {
 	t := e.t
-	if t.level < admissionLevel || e.triesUpdate || n.instanceParentPath() == "" || !t.isInRollout(n) || t.rollout.Base == nil {
+	if t.oldRulesLackTurns() {
+		return
+	}
+	if e.triesUpdate || n.instanceParentPath() == "" || !t.isInRollout(n) || t.rollout.Base == nil {
 		return
 	}
 	if e.inheritedHold(n) == heldFirstStart { // no revision of its child is proven

@@ -53,11 +53,9 @@ func TestOriginOfRevisions(t *testing.T) {
 	p.expect("[first:false second:true :false :true]", history)
 }
 
-// TestNoOriginBelowLevel2 also checks that a revision never gets the origin of the revision before it.
 func TestNoOriginBelowLevel2(t *testing.T) {
-	p := newPlayerAt(t, 2, fmt.Sprintf(revisionFile, "v1"), "boot")
+	p := newPlayerAt(t, 1, fmt.Sprintf(revisionFile, "v1"), "boot")
 	p.apply("v2", tree.Edit{By: "bob"})
-	p.rig.level = 1
 	p.apply("v3", tree.Edit{By: "bob"})
 	p.expect("<nil> false", p.tree.Origin(), p.tree.Versions()[1].Unfinished)
 }

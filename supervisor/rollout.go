@@ -39,8 +39,7 @@ import (
 //     removed children return, and the previous policies apply again. Workers with the new spec are
 //     rolled back a few at a time, by the update policies of the new spec. A revert cannot be reverted:
 //     during a revert, failures count as usual, and the update of a worker lasts until the worker runs.
-//   - Without AutoRevert the rollout halts, and the failure is counted and handled like any other.
-//     From level 2 on it is not counted, and never escalates (trial.go).
+//   - Without AutoRevert the rollout halts. The failure is not counted, and never escalates (trial.go).
 //     Workers that are being updated stay in that state. An operator then resumes, reverts, or applies a
 //     file.
 //   - An Edit during a rollout replaces the rollout. A worker that is being updated and changes again
@@ -56,9 +55,9 @@ import (
 // lowers Parallel, or moves workers under another policy, while they are being updated. Then no other
 // update starts until these workers are done.
 //
-// From level 2 on, a worker must also be ready during MinReady, and turns.go chooses the next workers: those that
+// A worker must also be ready during MinReady, and turns.go chooses the next workers: those that
 // do not serve come first, and all need admission. Added instances wait for their update too (revisions.go).
-// From level 4 on, finished workers keep their place (update_order.go), and a rollback skips them (skipped.go).
+// Finished workers keep their place (update_order.go), and a rollback skips them (skipped.go).
 // Workers may also wait for their siblings (starts_after.go).
 //
 // In the code, keepPreviousSpec makes a changed child wait, advanceRollout updates the next children,
@@ -83,9 +82,7 @@ type rollout struct {
 	Total int `json:"total,omitempty"`
 	Done  int `json:"done,omitempty"`
 
-	// The remaining fields are set from level 2 on.
-
-	// BaseRevision is the number of the revision in Base.
+	// BaseRevision is the number of the revision in Base, or 0 if that is not known.
 	BaseRevision int `json:"base_revision,omitempty"`
 	// Paused says who halted the rollout, unless a failure did.
 	Paused rolloutPause `json:"paused,omitempty"`
@@ -93,7 +90,7 @@ type rollout struct {
 	// operator has resumed the rollout after them.
 	Begun    map[string]int `json:"begun,omitempty"`
 	Approved bool           `json:"approved,omitempty"`
-	// Baseline is set from level 4 on, except in a rollback (answers.go).
+	// Baseline is nil in a rollback (answers.go).
 	Baseline *site.Baseline `json:"baseline,omitempty"`
 	// StalledUntil is when the rollout fails, if it still waits for a worker that it does not update (starts_after.go).
 	StalledUntil time.Duration `json:"stalled_until,omitempty"`
@@ -368,7 +365,7 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 	r, base := t.rollout, *t.rollout.Base
 	base.After = t.spec.After // After is not reverted: other trees may have come after this one since
 	sh := t.shapeForSpec(&base)
-	if err := t.validateEdit(base, sh, t.level); err != nil {
+	if err := t.validateEdit(base, sh); err != nil {
 		t.haltRollout(cause, newMessage("halted.stuck", why, message.Of(err)))
 		return false
 	}

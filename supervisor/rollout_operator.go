@@ -45,7 +45,7 @@ func (t *Tree) onRolloutCommand(in tree.Rollout) error {
 		return refusalError("update.tree", text(t.spec.Name))
 	case t.deleting:
 		return refusalError("deleting", text(t.spec.Name))
-	case !r.isActive() && in.Verb == tree.RolloutRevert && t.level > 0:
+	case !r.isActive() && in.Verb == tree.RolloutRevert:
 		return refusalError("update.none.revert", text(t.spec.Name))
 	case !r.isActive():
 		return refusalError("update.none", text(t.spec.Name))
@@ -60,9 +60,7 @@ func (t *Tree) onRolloutCommand(in tree.Rollout) error {
 			return refusalError("update.halted", text(t.spec.Name))
 		}
 		t.haltRollout(cause, cause.Because())
-		if t.level >= admissionLevel {
-			r.Paused = pausedByOperator
-		}
+		r.Paused = pausedByOperator
 	case tree.RolloutResume:
 		if r.Phase != tree.RolloutHalted {
 			return refusalError("update.runs", text(t.spec.Name))

@@ -86,16 +86,6 @@ func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, boo
 	return n.watch.Since + p.Deadline, t.canFailTrial(n) && !t.isBlockedByOtherTrees(n) && !t.isHeldBySibling(n)
 }
 
-// nextToUpdate returns the index in w.waiting of the child to update next. It returns -1 if Parallel
-// children are being updated, or if no child can be updated now. While no child of the tree may start,
-// it chooses no running child. It is for levels 0 and 1; later levels use turns.go.
-func (t *Tree) nextToUpdate(w *rolloutGroup) int {
-	if t.level >= admissionLevel || w.countOnTrial() >= w.policy.Parallel {
-		return -1
-	}
-	return slices.IndexFunc(w.waiting, func(n *node) bool { return !n.isUpdateBlocked() && !(t.startsBlocked && n.life.isActive()) })
-}
-
 // NextAt returns the cluster time at which the leader must propose an Advance. ok is false if no Advance
 // is needed.
 func (t *Tree) NextAt() (at time.Duration, ok bool) {
@@ -112,8 +102,7 @@ func (t *Tree) NextAt() (at time.Duration, ok bool) {
 	return at, ok
 }
 
-// nextRolloutCheck returns the next time at which the update of a worker is done or has failed. Below level 2 it
-// also covers the updates that can begin.
+// nextRolloutCheck returns the next time at which the update of a worker is done or has failed.
 func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
 	r := t.rollout
 	if t.deleting {
@@ -129,7 +118,7 @@ func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
 	left := boolToInt(r.Migration.Until != 0)
 	for _, w := range t.rolloutGroups {
 		left += len(w.waiting) + len(w.updating)
-		if t.nextToUpdate(w) >= 0 {
+		if t.oldRulesHaveUpdateDue(w) {
 			return 0, true
 		}
 		for _, n := range w.updating {
@@ -202,8 +191,8 @@ func (t *Tree) advanceRollout() {
 			}
 			return done
 		})
-		for i := t.nextToUpdate(w); i >= 0; i = t.nextToUpdate(w) {
-			t.updateChild(w, i)
+		if t.oldRulesLackTurns() {
+			t.updateInStartOrder(w)
 		}
 	}
 	t.dropFinishedGroups()

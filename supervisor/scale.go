@@ -103,9 +103,7 @@ func (t *Tree) validateScale(n *node, size int) error {
 			return refusalError("scale.size", text(n.path), numberText(n.spec.Pool.Max), numberText(size))
 		}
 		return nil
-	case t.level < admissionLevel:
-		return refusalError("scale.no-pool", text(n.path))
-	case t.level >= takeoverLevel && n.isWorker() && n.instanceParentPath() == "":
+	case n.isWorker() && n.instanceParentPath() == "":
 		if err := t.validateScaleOfSingle(n); err != nil {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 //
 // Previous values are not kept, so such a rollout cannot be reverted. If the update of a worker fails,
 // the rollout halts, whatever AutoRevert says, and another new value continues it. A worker that
-// restarts for another reason before its turn gets the new value at that start. From level 2 on, a new value
+// restarts for another reason before its turn gets the new value at that start. A new value
 // does not continue a rollout that is paused, or that was halted with a new spec.
 
 // onSecrets stores the current versions of the tree's secrets, and updates the workers that use a
@@ -40,10 +40,8 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 		return nil
 	}
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Policies: updatePolicies(t.currentShape().WithScaledWorkers(t.spec).Expand())}
-	if t.rollout.isActive() {
-		r.Base, r.Stopped = t.rollout.Base, t.rollout.Stopped
-	}
-	if old := t.rollout; old.isActive() && t.level >= admissionLevel {
+	if old := t.rollout; old.isActive() {
+		r.Base, r.Stopped = old.Base, old.Stopped
 		r.BaseRevision, r.Begun, r.Approved = old.BaseRevision, old.Begun, old.Approved
 		r.keepHalted(old, old.Base != nil || old.Paused != "")
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about a Compose project in which a side service does not work, while the other services do. From level 7 on:
+// This file is about a Compose project in which a side service does not work, while the other services do.
 //
 //   - An update stores which services serve when it begins, if all migrations have succeeded.
 //   - If one of those services fails its trial, even a correction (first_deploy.go) is rolled back like any other update.
@@ -15,13 +15,13 @@ import (
 //     share an image, so it is chance which of them fails first.
 //   - A rollback does not wait for the other services, which may never serve with the revision that it restores.
 
-// servedLevel is the first level that has the rules of this file, and retryExtras.
-const servedLevel = 7
-
 // listServed returns rollout.Served for a rollout that replaces t.rollout. It keeps the services of t.rollout, which are
 // about the same revision, because that rollout may be restarting them.
 func (t *Tree) listServed() (paths []string) {
-	if t.level < servedLevel || !t.compose.IsProject {
+	if t.oldRulesLackServed() {
+		return nil
+	}
+	if !t.compose.IsProject {
 		return nil
 	}
 	if t.rollout != nil {

@@ -89,13 +89,16 @@ func (t *Tree) findUpdatedVolumeOwner() (found *node) {
 }
 
 // keepsItsCode reports whether the rollout has given n only other encrypted values, or another path with the same image.
-// Neither converts the data in its volumes. It is false below level 4.
+// Neither converts the data in its volumes.
 func (t *Tree) keepsItsCode(n *node) (keeps bool) {
+	if t.oldRulesSeeNewCodeInAnyChange() {
+		return false
+	}
 	now := n.spec.Program
 	t.rollout.Base.EachProgram(func(path string, was *tree.Program) {
 		sharesVolume := slices.ContainsFunc(was.Volumes, func(v tree.Volume) bool { return !v.Shared && slices.Contains(now.Volumes, v) })
 		switch {
-		case t.level < finishedLevel || !sharesVolume:
+		case !sharesVolume:
 		case path != n.pathInSpec():
 			keeps = was.Container != nil && now.Container != nil && equalJSON(was.Container.Folders, now.Container.Folders)
 		default:

@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about workers that a rollback does not run again, from level 4 on. The usual one is a migration: a
+// This file is about workers that a rollback does not run again. The usual one is a migration: a
 // rollback does not restore the data, so the previous migration may refuse the newer schema, and the children that start
 // after it would wait forever.
 //
@@ -18,9 +18,6 @@ import (
 //
 // A skipped worker stays finished when its group or supervisor starts again, and when a secret changes. It runs when an
 // operator starts it by its own path, or when an Edit gives it another program.
-
-// finishedLevel is the first level that has the rules of this file and of update_order.go.
-const finishedLevel = 4
 
 // Skipped lists the workers that a rollback has skipped and that have not run since, in start order.
 func (t *Tree) Skipped() (paths []string) {
@@ -45,9 +42,6 @@ func (n *node) canFinish() bool {
 
 // collectFinished returns Version.Finished for the current revision.
 func (t *Tree) collectFinished() map[string]bool {
-	if t.level < finishedLevel {
-		return nil
-	}
 	finished, updatesSpec := make(map[string]bool), !t.rollout.onlySecretsChanged()
 	for _, n := range t.root.workersInSubtree() {
 		path := n.pathInSpec()
@@ -73,7 +67,7 @@ func (t *Tree) collectFinished() map[string]bool {
 // restoredRevision returns the revision that a rollback restores. The result is empty if that revision is no longer
 // kept, and nil if the rollback skips no workers. Call it before the rollback saves the current revision.
 func (t *Tree) restoredRevision(number int) *Version {
-	if t.level < finishedLevel {
+	if t.oldRulesLackSkips() {
 		return nil
 	}
 	if i := slices.IndexFunc(t.versions, func(v Version) bool { return v.Number == number }); i >= 0 {
@@ -137,7 +131,7 @@ func (e *edit) skipFinished(restored *Version) {
 }
 
 // addUnfinishedMigrations makes a rollback also skip the migrations that already have the restored program, and that
-// the update was running again, from level 6 on.
+// the update was running again.
 func (e *edit) addUnfinishedMigrations(restored *Version) {
 	t := e.t
 	for _, n := range e.touched {

@@ -172,7 +172,7 @@ func (e *edit) inheritedHold(n *node) heldStart {
 
 // returnsToQueue reports whether n, which is being updated and has changed again, waits for another turn. If it restarted
 // at once, its child would be down for the whole of the next migration.
-// In a Compose project at level 6, a service that is still on its way to serve waits too. So does the only instance
+// In a Compose project, a service that is still on its way to serve waits too. So does the only instance
 // that serves, in any rollout, so that an extra instance can start first.
 func (e *edit) returnsToQueue(n *node) bool {
 	t := e.t
@@ -207,7 +207,10 @@ func (u unmetCondition) describe() text {
 
 // adviseStart adds the remedy to the description of a wait, if an operator has stopped the worker of u.
 func (t *Tree) adviseStart(wait text, u unmetCondition) text {
-	if t.level < deployLevel || !u.worker.life.isStoppedByOperator() || u.worker.hasDownAncestor() {
+	if t.oldRulesLackDeployRules() {
+		return wait
+	}
+	if !u.worker.life.isStoppedByOperator() || u.worker.hasDownAncestor() {
 		return wait
 	}
 	return newMessage("order.stopped", wait, text(u.worker.path))

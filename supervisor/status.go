@@ -316,7 +316,7 @@ func (t *Tree) Child(path string) (tree.Status, bool) {
 }
 
 // History returns the decisions that led to a child's current state, oldest first, at most HistoryLimit.
-// From level 1 on, repeated decisions are merged (Decision.Count).
+// Repeated decisions are merged (Decision.Count).
 func (t *Tree) History(path string) []tree.Decision {
 	n := t.byPath[path]
 	if n == nil {
@@ -329,7 +329,7 @@ func (t *Tree) History(path string) []tree.Decision {
 	return ds
 }
 
-// lastReason returns the sentence of the last decision about n. At level 0 it is stored in n's life.
+// lastReason returns the sentence of the last decision about n. If that decision is no message, n's life has the sentence.
 func (t *Tree) lastReason(n *node) string {
 	last := t.lastDecision(n)
 	if !text(last.Sentence).IsMessage() {

@@ -17,9 +17,6 @@ import (
 // Workers in a cycle do not wait for each other. The order of siblings counts in finding cycles, so this wait and that of
 // mayStop never block each other.
 
-// dependencyLevel is the first level at which stops and early retries follow StartsAfter.
-const dependencyLevel = 7
-
 // orderedStop is the part that a stopping life has in a Stop or a Delete. It is replaced, never modified.
 type orderedStop struct {
 	// Command is the epoch of the input. Unlike life.Next, it stays when the life joins another batch.
@@ -43,7 +40,10 @@ func (t *Tree) setOrderedStop(n *node, stop orderedStop) {
 
 // orderStops makes the workers that the current input has stopped wait for their clients.
 func (t *Tree) orderStops(stopped []*node) {
-	if t.level < dependencyLevel || t.host != "" || len(stopped) < 2 || !slices.ContainsFunc(stopped, t.hasNamedChildren) {
+	if t.oldRulesLackStopOrder() {
+		return
+	}
+	if t.host != "" || len(stopped) < 2 || !slices.ContainsFunc(stopped, t.hasNamedChildren) {
 		return
 	}
 	for _, n := range stopped {

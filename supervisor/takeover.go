@@ -12,9 +12,6 @@ import (
 // instances do not wait for it. It is stopped when an instance has taken over, or when none can. If it exits before
 // that, it is not restarted.
 
-// takeoverLevel is the first level at which a single worker lingers, and can be scaled.
-const takeoverLevel = 3
-
 // lingeringAt returns the worker that lingers at the path of a set of instances, or nil.
 func (t *Tree) lingeringAt(path string) *node {
 	if n := t.outgoing[path]; n != nil && n.life.Lingers {
@@ -26,7 +23,10 @@ func (t *Tree) lingeringAt(path string) *node {
 // needsTakeover reports whether the single worker n, whose path now belongs to a supervisor, must linger.
 func (e *edit) needsTakeover(n *node) bool {
 	t, s := e.t, e.t.byPath[n.path]
-	if t.level < takeoverLevel || !n.life.isServing() || !t.mayOverlapWithInstances(n) || len(s.children) == 0 {
+	if t.oldRulesLackTakeovers() {
+		return false
+	}
+	if !n.life.isServing() || !t.mayOverlapWithInstances(n) || len(s.children) == 0 {
 		return false
 	}
 	instance := s.children[0]

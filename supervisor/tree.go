@@ -319,7 +319,11 @@ func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	compose := t.compose // the input may end what has worked until now, so that is recorded first
 	t.recordSuccesses()
 	t.trackFirstDeploy(tree.DefaultMinReady)
-	if err := t.dispatchInput(in); err != nil {
+	dispatch := (*Tree).dispatchInput
+	if t.oldRulesApply() {
+		dispatch = (*Tree).dispatchByOldRules
+	}
+	if err := dispatch(t, in); err != nil {
 		t.compose = compose
 		return nil, err
 	}

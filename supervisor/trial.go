@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about failures that must not make a supervisor give up, from level 2 on, because the child is not to
+// This file is about failures that must not make a supervisor give up, because the child is not to
 // blame for them or because giving up would stop workers that still serve:
 //
 //   - A worker fails with a change that is being rolled out. It restarts without its siblings for as long as it takes,
@@ -21,9 +21,10 @@ const minTrialDelay = 5 * time.Second
 
 // runsUnprovenChange reports whether n runs a change that is being rolled out, or gets one with its next process.
 func (t *Tree) runsUnprovenChange(n *node) bool {
-	switch {
-	case t.level < admissionLevel:
+	if t.oldRulesCountEveryFailure() {
 		return false
+	}
+	switch {
 	case n.watch != nil, n.plannedRestart() != nil, t.hasSiblingWithChangedFile(n):
 		return true
 	case !t.isInRollout(n):
@@ -90,7 +91,10 @@ func (t *Tree) SetLostCheck(isLost func(use string) bool) { t.isLost = isLost }
 // blameLostNode returns why a lost node is to blame that n has reached its restart limit, or "" if none is, or if
 // n's on_exhausted retries it anyway.
 func (t *Tree) blameLostNode(n *node, before tree.Budget) text {
-	if x := n.spec.OnExhausted; t.level < admissionLevel || !n.isWorker() || x != nil && x.RetryAfter > 0 {
+	if t.oldRulesCountEveryFailure() {
+		return ""
+	}
+	if x := n.spec.OnExhausted; !n.isWorker() || x != nil && x.RetryAfter > 0 {
 		return ""
 	}
 	if before.Used < before.Max {

@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file decides whose turn it is, from level 2 on. Workers wait for an update (rollout.go), or for a planned
+// This file decides whose turn it is. Workers wait for an update (rollout.go), or for a planned
 // restart or move (planned.go). Those that do not serve come first, then the others in start order. Each needs
 // admission (admission.go). An update or a restart also needs a free place among the Parallel workers that may be on
 // trial at the same time, so that a change which fails reaches no more workers than that.
@@ -57,7 +57,10 @@ func (t *Tree) scheduleAt(now time.Duration, inStep bool) *schedule {
 }
 
 func (t *Tree) hasTurnsToTake() bool {
-	return t.level >= admissionLevel && !t.deleting && (t.rollout.isProgressing() || len(t.planned)+len(t.extras)+len(t.outgoing) > 0)
+	if t.oldRulesLackTurns() {
+		return false
+	}
+	return !t.deleting && (t.rollout.isProgressing() || len(t.planned)+len(t.extras)+len(t.outgoing) > 0)
 }
 
 // nextTurnAt returns the first cluster time at which a schedule has something to do.
@@ -95,18 +98,26 @@ func (p *schedule) isBlocked(n *node) bool {
 	return n.isUpdateBlocked() || p.t.startsBlocked && n.life.isActive()
 }
 
-// brokenFirst returns the workers that do not serve, followed by those that do. From level 4 on, finished workers keep
-// their place among those that serve.
+// brokenFirst returns the workers that do not serve, followed by those that do. Finished workers keep their place
+// among those that serve.
 func (t *Tree) brokenFirst(workers []*node) []*node {
 	sorted := make([]*node, 0, len(workers))
 	for _, healthy := range []bool{false, true} {
 		for _, n := range workers {
-			if healthy == (n.life.isServing() || t.level >= finishedLevel && n.life.hasFinished()) {
+			if healthy == t.keepsItsPlace(n) {
 				sorted = append(sorted, n)
 			}
 		}
 	}
 	return sorted
+}
+
+// keepsItsPlace reports whether n takes its turn in start order, and not ahead of the others as a broken worker.
+func (t *Tree) keepsItsPlace(n *node) bool {
+	if t.oldRulesLackUpdateOrder() {
+		return n.life.isServing()
+	}
+	return n.life.isServing() || n.life.hasFinished()
 }
 
 // offerTurn gives n its turn if the rule admits it. If n needs an extra instance first, offerTurn adds the one that
@@ -124,10 +135,12 @@ func (p *schedule) offerTurn(n *node, answer admission, begin func(), extra extr
 	return answer != mustWait
 }
 
-// hasJustRemovedWorker reports whether this Step has removed a worker, and so cannot start it again. It is false below
-// level 6.
+// hasJustRemovedWorker reports whether this Step has removed a worker, and so cannot start it again.
 func (p *schedule) hasJustRemovedWorker() bool {
-	return p.inStep && p.t.level >= deployLevel && slices.ContainsFunc(p.t.leavingNodes(), p.t.isRenewedInThisStep)
+	if p.t.oldRulesLackDeployRules() {
+		return false
+	}
+	return p.inStep && slices.ContainsFunc(p.t.leavingNodes(), p.t.isRenewedInThisStep)
 }
 
 // chooseUpdates chooses the workers of the rollout to update next.
@@ -154,7 +167,7 @@ func (p *schedule) chooseUpdates() {
 			if order.holdsBack(n) || conditions.holdsBack(n) || onTrial[n.childInSpec()] >= w.policy.Parallel {
 				continue
 			}
-			if t.isProtected(n) || t.hasOldForm(n) || t.level >= deployLevel && t.hasPostponedSkip(n) {
+			if t.isUpdatePostponed(n) {
 				continue
 			}
 			if p.isBlocked(n) || t.isExtra(n) && n.life.isServing() && t.hasInstanceInRollout(n.parent) {
@@ -166,6 +179,14 @@ func (p *schedule) chooseUpdates() {
 			onTrial[n.childInSpec()] += taken
 		}
 	}
+}
+
+// isUpdatePostponed reports whether n gets no turn for its update because of a migration or a change of form.
+func (t *Tree) isUpdatePostponed(n *node) bool {
+	if t.oldRulesLackDeployRules() {
+		return t.isProtected(n)
+	}
+	return t.isProtected(n) || t.hasOldForm(n) || t.hasPostponedSkip(n)
 }
 
 // countOnTrialByChild is like countOnTrial, for each child of the tree file.

@@ -3,17 +3,14 @@ package supervisor
 import "github.com/selfware/selfware/tree"
 
 // This file is about a worker that its node is stopping for a failed liveness check. A program that hangs may need its whole
-// grace period to exit, and must not count as serving meanwhile. So its node reports it as not ready, which any level from 2
-// on understands. From level 7 on, the report also replaces the result of a readiness check, and leads to a decision. What
-// follows from the failure is still decided when the worker has exited.
-
-// unhealthyLevel is the first level that tells this report from a failed readiness check.
-const unhealthyLevel = 7
+// grace period to exit, and must not count as serving meanwhile. So its node reports it as not ready. The report replaces
+// the result of a readiness check, and leads to a decision. What follows from the failure is still decided when the worker has
+// exited.
 
 // reportsUnhealthy reports whether ev says that the node is stopping a life for its health.
-func (t *Tree) reportsUnhealthy(ev *tree.ChildEvent) bool {
+func reportsUnhealthy(ev *tree.ChildEvent) bool {
 	hasProcess := ev.Type == tree.EventSpawned || ev.Type == tree.EventStarted
-	return t.level >= unhealthyLevel && hasProcess && ev.Reason == tree.ExitTimeout && ev.NotReady != ""
+	return hasProcess && ev.Reason == tree.ExitTimeout && ev.NotReady != ""
 }
 
 // onUnhealthy records why the node of n is stopping it.

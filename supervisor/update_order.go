@@ -6,7 +6,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file gives a finished worker, such as a migration, its place in an update, from level 4 on. It is not broken, so
+// This file gives a finished worker, such as a migration, its place in an update. It is not broken, so
 // it takes its turn in start order. In a supervisor that orders its children, no worker overtakes it and it overtakes
 // no worker, even if that worker is broken, was added, or has another update policy. So a migration finds the new
 // database, and new code finds the new schema. A worker only waits for earlier workers, so none waits forever.
@@ -18,7 +18,10 @@ type updateOrder struct {
 }
 
 func (t *Tree) currentUpdateOrder() (o updateOrder) {
-	if t.level < finishedLevel || !t.rollout.isProgressing() || !slices.ContainsFunc(t.rolloutGroups, (*rolloutGroup).hasFinishedWaiting) {
+	if t.oldRulesLackUpdateOrder() {
+		return o
+	}
+	if !t.rollout.isProgressing() || !slices.ContainsFunc(t.rolloutGroups, (*rolloutGroup).hasFinishedWaiting) {
 		return o
 	}
 	o = updateOrder{firstWaiting: make(map[*node]int), firstFinished: make(map[*node]int)}
@@ -69,7 +72,7 @@ func (t *Tree) holdBackAdded() {
 	isAdded := func(n *node) bool {
 		return n.watch != nil && n.watch.New && n.life.Phase == tree.PhaseStarting && n.awaitsOrder()
 	}
-	if t.level < finishedLevel || !slices.ContainsFunc(t.orderQueue, isAdded) {
+	if !slices.ContainsFunc(t.orderQueue, isAdded) {
 		return
 	}
 	order := t.currentUpdateOrder()

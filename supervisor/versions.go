@@ -10,9 +10,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps the previous specs of a tree, so that an operator can roll back to them. Nothing is
-// kept at level 0, or for a tree that was never edited. From level 2 on, it also records how each revision
-// came about. The manual calls a version of the spec a revision.
+// This file keeps the previous specs of a tree, so that an operator can roll back to them. It also records
+// how each revision came about. The manual calls a version of the spec a revision.
 
 // These limit the previous specs that are kept for one tree. Beyond them, the oldest spec is dropped.
 const (
@@ -28,12 +27,12 @@ type Version struct {
 	Until time.Duration `json:"until"`
 	By    string        `json:"by,omitempty"`
 	Size  int           `json:"size"`
-	// Origin is nil if the spec was applied below level 2.
+	// Origin is nil if it is not known how the spec came about.
 	Origin *Origin `json:"origin,omitempty"`
-	// Unfinished is set if the spec was replaced before its rollout was complete. It needs level 2.
+	// Unfinished is set if the spec was replaced before its rollout was complete.
 	Unfinished bool `json:"unfinished,omitempty"`
 	// Finished says, by path, whether a child that can finish had done so when the spec was replaced. It is false for a
-	// child that was running or was still to be updated. Other children have no entry. It needs level 4.
+	// child that was running or was still to be updated. Other children have no entry.
 	Finished map[string]bool `json:"finished,omitempty"`
 }
 
@@ -45,7 +44,7 @@ type Origin struct {
 	By      string        `json:"by,omitempty"`
 	Message string        `json:"message,omitempty"`
 	// Rollback is set if the revision restores an earlier one. Restores is the number of that revision,
-	// or 0 if the update that was rolled back began below level 2.
+	// or 0 if that is not known.
 	Rollback bool `json:"rollback,omitempty"`
 	Restores int  `json:"restores,omitempty"`
 	// Failure is the stored form of Reason.
@@ -55,7 +54,7 @@ type Origin struct {
 // Reason returns the failure that caused an automatic rollback, or "".
 func (o *Origin) Reason() string { return renderText(text(o.Failure)) }
 
-// Origin returns how the current spec came about, or nil if it was applied below level 2.
+// Origin returns how the current spec came about, or nil if that is not known.
 func (t *Tree) Origin() *Origin { return t.origin }
 
 // SetCreator records who created the tree, and with which message. Call it after the tree's first Step.
@@ -66,11 +65,11 @@ func (t *Tree) SetCreator(by, message string) {
 
 // setOrigin records that the current step has created the current revision.
 func (t *Tree) setOrigin(o Origin) {
-	t.origin = nil
-	if t.level >= admissionLevel {
-		o.Index, o.At = t.at.Index, t.wall
-		t.origin = &o
+	if t.oldRulesLackOrigins() {
+		return
 	}
+	o.Index, o.At = t.at.Index, t.wall
+	t.origin = &o
 }
 
 // Version returns the number of the current spec.
@@ -114,15 +113,21 @@ func (t *Tree) saveVersionForRevert(base *tree.Spec, by string, cause tree.Cause
 // saveVersion adds the current spec to t.versions, unless next is equal to it. by names who replaces it,
 // and origin describes the revision that next becomes.
 func (t *Tree) saveVersion(next *tree.Spec, by string, origin Origin) {
-	if t.level == 0 || t.host != "" || equalJSON(&t.spec, next) {
+	if t.oldRulesLackRevisions() {
+		return
+	}
+	if t.host != "" || equalJSON(&t.spec, next) {
 		return
 	}
 	data, _ := json.Marshal(t.spec) // plain data, so there is no error
 	t.edits++
 	t.versions = append(slices.Clip(t.versions), Version{
 		Number: t.edits, Spec: t.spec, Until: t.at.Time, By: by, Size: len(data),
-		Origin: t.origin, Unfinished: t.level >= admissionLevel && t.isRollingOutSpec(), Finished: t.collectFinished(),
+		Origin: t.origin, Unfinished: t.isRollingOutSpec(), Finished: t.collectFinished(),
 	})
+	if t.oldRulesApply() {
+		t.dropUnknownVersionFields()
+	}
 	t.setOrigin(origin)
 	total := 0
 	for i, v := range slices.Backward(t.versions) {
@@ -157,7 +162,7 @@ func (t *Tree) isRollingOutSpec() bool {
 
 // RevertTarget returns the revision that a revert goes back to if the operator names none. It returns 0 if
 // a rollout is active, which a tree.Rollout input reverts instead. It returns an error if the previous
-// revision may be a bad one, or if there is none. These rules apply from level 2 on.
+// revision may be a bad one, or if there is none.
 func (t *Tree) RevertTarget() (int, error) {
 	name, current := text(t.spec.Name), numberText(t.Version())
 	isRollback := t.origin != nil && t.origin.Rollback

@@ -148,9 +148,12 @@ type predecessorSearch struct {
 	inUse map[string]bool // by Volume.Name; nil until it is needed
 }
 
-// holdsBack reports whether the first start of n must wait for such a child, from level 4 on.
+// holdsBack reports whether the first start of n must wait for such a child.
 func (s *predecessorSearch) holdsBack(n *node) bool {
-	if s.t.level < finishedLevel || n.life.Last != "" || !n.hasVolumes() {
+	if s.t.oldRulesIgnorePredecessors() {
+		return false
+	}
+	if n.life.Last != "" || !n.hasVolumes() {
 		return false
 	}
 	if s.inUse == nil {

@@ -10,7 +10,7 @@ import (
 // Reloads set, the node reloads the program, and the tree is not involved. Otherwise the node asks for a
 // restart (EventAsked with VerdictRestart), and repeats the request until it is granted. So the tree
 // need not store a request that has to wait for the end of a pause. Under an update policy, the request
-// becomes a planned restart (planned.go). Below level 2 it is refused until it is the worker's turn.
+// becomes a planned restart (planned.go).
 
 // nearestUpdatePolicy returns the nearest supervisor above n that has an update policy, and that policy.
 func (t *Tree) nearestUpdatePolicy(n *node) (*node, *tree.UpdatePolicy) {
@@ -46,7 +46,7 @@ func (t *Tree) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) erro
 		return tree.ErrStale
 	}
 	cause := tree.Cause{Kind: tree.CauseFiles, Path: n.path, Detail: string(plainText(ev.Because))}
-	if _, policy := t.nearestUpdatePolicy(n); policy != nil && t.level >= admissionLevel && n.job == nil {
+	if t.plansFileRestart(n) {
 		if n.plannedRestart() != nil && !n.hasBegunRestart() {
 			return tree.ErrStale
 		}
@@ -59,6 +59,15 @@ func (t *Tree) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) erro
 	t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseFiles)})
 	t.recordDecision(n, tree.VerdictRestart, cause, newMessage("changed.files"))
 	return nil
+}
+
+// plansFileRestart reports whether a changed file gives n a planned restart, which waits for its turn.
+func (t *Tree) plansFileRestart(n *node) bool {
+	if t.oldRulesLackTurns() {
+		return false
+	}
+	_, policy := t.nearestUpdatePolicy(n)
+	return policy != nil && n.job == nil
 }
 
 // waitsForOtherFileRestarts reports whether the restart of the running worker n has to wait. It has to

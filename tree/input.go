@@ -177,7 +177,7 @@ type NodeLost struct {
 	// still be restarting them. The restarts that were delegated to it are reserved.
 	Apart bool `json:"apart,omitempty"`
 	// Tied has the sorted paths of the workers that can run on no other node. Their lives are kept until a SettleKept,
-	// except for jobs, exclusive lives and lives that are stopping. From level 6 on, it also has the running migrations.
+	// except for jobs, exclusive lives and lives that are stopping. It also has the running migrations.
 	Tied []string `json:"tied,omitempty" level:"5"`
 }
 
@@ -205,7 +205,7 @@ type Drain struct {
 }
 
 // Evict moves the given lives off their node. They stop gracefully, and no restart is counted. Lives that are
-// over or paused are ignored. From level 2 on, each life waits for its turn.
+// over or paused are ignored. Each life waits for its turn.
 type Evict struct {
 	Node  string `json:"node"`
 	Why   string `json:"why"`

@@ -24,7 +24,7 @@ type Retrying struct {
 	Path string
 	// At is the cluster time of the retry.
 	At time.Duration
-	// Uses are the addresses that the workers at and below Path use, and from level 7 on the paths of the children
+	// Uses are the addresses that the workers at and below Path use, and the paths of the children
 	// that they start after. If one of them begins to serve after the cluster time UpAfter, the retry is due at once.
 	Uses    []string
 	UpAfter time.Duration

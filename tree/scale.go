@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Scale sets the number of instances of a pool, or from level 2 on of replicas. New instances start, or the last instances stop and
-// leave the tree. The other instances are not touched. From level 3 on, it also gives replicas to a single worker.
+// Scale sets the number of instances of a pool, or of replicas. New instances start, or the last instances stop and
+// leave the tree. The other instances are not touched. It also gives replicas to a single worker.
 type Scale struct {
 	Path string `json:"path"`
 	Size int    `json:"size"`

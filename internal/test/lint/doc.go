@@ -17,6 +17,8 @@
 //   - style: the header of an if or switch does no work, a condition has at most
 //     five terms, few functions are named by one word, two central structs stay
 //     small, and property tests have a fixed seed.
+//   - old rules: in fsm and supervisor, only the files old_rules*.go know what
+//     earlier levels did, and other files lead there through one form of if.
 //   - optional interfaces: an interface of ours in a type assertion has a name
 //     and a compile-time check.
 //   - signatures: the functions of the packages for users name no internal type.

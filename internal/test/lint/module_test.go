@@ -31,6 +31,7 @@ func TestModule(t *testing.T) {
 		{"LeftUndone", checkLeftUndone},
 		{"Sleeps", checkSleeps},
 		{"Seeds", checkSeeds},
+		{"OldRules", checkOldRules},
 		{"Headers", checkHeaders},
 		{"Conditions", checkConditions},
 		{"OneWordNames", checkOneWordNames},
