@@ -95,7 +95,7 @@ func (n *Node) restoreState(ctx context.Context, data []byte, values fsm.Reseale
 func (n *Node) installRestoredState(l *leader, data []byte, values fsm.Resealed, by string) error {
 	var wait time.Duration
 	n.rep.m.View(func(v fsm.View) { wait = longestLease(v, n.times) })
-	state, err := n.rep.m.SuccessorWith(values, by, data, l.clusterTime(), wait)
+	state, err := n.rep.m.Successor(values, by, data, l.clusterTime(), wait)
 	if err != nil {
 		return err
 	}

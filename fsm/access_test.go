@@ -86,7 +86,7 @@ func TestWithdrawnStaysWithdrawn(t *testing.T) {
 	}
 	h.must(change(AccessChange{Remove: "ann"}), Command{Type: TypeNodeLeft, Node: &NodeRef{ID: "n2"}})
 	h.must(Command{Type: TypeKeys, Keys: &KeysChange{From: 1, Next: &Keys{Version: 2, State: 2}}})
-	next, err := h.m.Successor(before, 0, 0)
+	next, err := h.m.Successor(Resealed{}, "", before, 0, 0)
 	if err == nil {
 		err = h.m.Restore(next)
 	}

@@ -311,13 +311,6 @@ func (v View) HeldUpBy(path string) []string {
 	return stopping
 }
 
-// Circle returns the error that applying spec would get because the tree comes after itself through
-// other trees. It returns nil if there is no such cycle.
-func (v View) Circle(spec *tree.Spec) error { return v.s.checkNoCycle(spec, nil) }
-
-// Dependents returns the trees that come after the named tree or after a path in it, sorted.
-func (v View) Dependents(name string) []string { return v.s.graph.dependentsOf(name) }
-
 // isAwaited reports whether other children may wait for the child at path to be up. These are its later
 // siblings, and the children of trees that come after its tree.
 func (s *state) isAwaited(childPath string) bool {

@@ -71,7 +71,7 @@ func TestCountersOutlastARestoreAndEndWithTheirTree(t *testing.T) {
 	h := counted(t, 1)
 	saved := h.snapshot()
 	h.must(lost("n1", 1))
-	next, err := h.m.Successor(saved, 0, 0)
+	next, err := h.m.Successor(Resealed{}, "", saved, 0, 0)
 	if back := h.restored(); err != nil || back.m.Restore(next) != nil || back.counts() != h.counts() {
 		t.Errorf("after a restore: %q, %v", back.counts(), err)
 	}

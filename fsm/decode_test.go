@@ -216,7 +216,7 @@ func TestBadSnapshots(t *testing.T) {
 		}
 		spoil(&snap)
 		untouched(t, h, what, func() error { return h.m.Restore(raw(t, snap)) })
-		untouched(t, h, what, func() error { _, err := h.m.Successor(raw(t, snap), 0, 0); return err })
+		untouched(t, h, what, func() error { _, err := h.m.Successor(Resealed{}, "", raw(t, snap), 0, 0); return err })
 	}
 	for _, garbage := range []string{"", "\x00", "\xff", "selfware", "\x9b\xff\xff\xff\xff\xff\xff\xff\xff", "\xa1\x09\x9a\x00\x3f\xff\xff"} {
 		untouched(t, h, "garbage", func() error { return h.m.Restore([]byte(garbage)) })

@@ -298,7 +298,7 @@ func TestQuarantine(t *testing.T) {
 	if until, _ := quarantine(); until != 0 {
 		t.Fatalf("a new cluster has the quarantine %v", until)
 	}
-	image, err := h.m.Successor(h.snapshot(), now, wait)
+	image, err := h.m.Successor(Resealed{}, "", h.snapshot(), now, wait)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -147,7 +147,7 @@ func (tl *timeline) back(rt *rapid.T) {
 	recovers := rapid.Bool().Draw(rt, "recover")
 	if !recovers {
 		var err error
-		if image, err = tl.m.Successor(to.image, 0, time.Second); err != nil {
+		if image, err = tl.m.Successor(Resealed{}, "", to.image, 0, time.Second); err != nil {
 			rt.Fatalf("%v", err)
 		}
 	}
@@ -194,7 +194,7 @@ func TestFenceOfAPendingLife(t *testing.T) {
 	saved, ref := h.snapshot(), h.ref("shop/a")
 	h.placeAll("n1")
 	before := h.orders("n1")[0]
-	image, err := h.m.Successor(saved, 0, time.Second)
+	image, err := h.m.Successor(Resealed{}, "", saved, 0, time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}

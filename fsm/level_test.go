@@ -102,25 +102,25 @@ type newerChild struct {
 
 type newerOrder string
 
-func (o newerOrder) NeedsLevel() Need {
+func (o newerOrder) NeedsLevel() tree.Need {
 	if o == "sideways" {
-		return Need{What: `order "sideways"`, Level: 3}
+		return tree.Need{What: `order "sideways"`, Level: 3}
 	}
-	return Need{}
+	return tree.Need{}
 }
 
 // TestWhatNeedsALevel is found at any depth, by the name that its author knows.
 func TestWhatNeedsALevel(t *testing.T) {
 	l := findLeveledTypes(reflect.TypeFor[*newerChild]())
 	c := &newerChild{Name: "a", Children: []newerChild{{Name: "b", Children: []newerChild{{Note: "x"}, {Order: "sideways"}}}}}
-	var needs []Need
-	l.walkNeeds(reflect.ValueOf(c), func(n Need, place reflect.Value) {
+	var needs []tree.Need
+	l.walkNeeds(reflect.ValueOf(c), func(n tree.Need, place reflect.Value) {
 		needs = append(needs, n)
 		if place.IsValid() {
 			place.SetZero()
 		}
 	})
-	if want := []Need{{What: `"note"`, Level: 2}, {What: `order "sideways"`, Level: 3}}; !slices.Equal(needs, want) {
+	if want := []tree.Need{{What: `"note"`, Level: 2}, {What: `order "sideways"`, Level: 3}}; !slices.Equal(needs, want) {
 		t.Errorf("needs %v, not %v", needs, want)
 	}
 	if c.Children[0].Children[0].Note != "" {
@@ -133,7 +133,7 @@ func TestTreeNeedsALevel(t *testing.T) {
 	spec := treeOf("shop", "a")
 	spec.Children[0].OnExhausted = &tree.Exhausted{}
 	c := applyTree(spec)
-	if n := c.Needs(); n != (Need{What: `"on_exhausted"`, Level: 1}) {
+	if n := c.Needs(); n != (tree.Need{What: `"on_exhausted"`, Level: 1}) {
 		t.Errorf("it needs %v", n)
 	}
 }
@@ -141,7 +141,7 @@ func TestTreeNeedsALevel(t *testing.T) {
 // TestLevelZeroHasAllCommands that 042555e knows: nobody is refused what worked there.
 func TestLevelZeroHasAllCommands(t *testing.T) {
 	c := applyTree(treeOf("shop", "a"))
-	if n := c.Needs(); n != (Need{}) {
+	if n := c.Needs(); n != (tree.Need{}) {
 		t.Errorf("a tree needs %v", n)
 	}
 	was := c.Tree
@@ -154,7 +154,7 @@ func TestImageNeedsLevel2(t *testing.T) {
 	spec := treeOf("shop", "a")
 	spec.Children[0].Program.Container = &tree.Container{Image: "app"}
 	c := applyTree(spec)
-	if n := c.Needs(); n != (Need{What: `"image"`, Level: 2}) {
+	if n := c.Needs(); n != (tree.Need{What: `"image"`, Level: 2}) {
 		t.Errorf("it needs %v", n)
 	}
 }

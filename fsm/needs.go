@@ -16,13 +16,10 @@ import (
 // refused (Needs). If a newer node reports such a field about itself or its children, the field is left
 // out (Lower), because the cluster cannot store it yet.
 
-// Need is a part of a command that older nodes may not understand.
-type Need = tree.Need
-
 // Leveled is implemented by the types in a command that have values which need a level above 0.
 type Leveled interface {
 	// NeedsLevel returns the zero Need if level 0 is enough.
-	NeedsLevel() Need
+	NeedsLevel() tree.Need
 }
 
 var (
@@ -37,62 +34,62 @@ var (
 )
 
 // NeedsLevel implements Leveled.
-func (t Type) NeedsLevel() Need {
+func (t Type) NeedsLevel() tree.Need {
 	switch t {
 	case TypeBatch:
-		return Need{What: "a change of several trees at once", Level: 1}
+		return tree.Need{What: "a change of several trees at once", Level: 1}
 	case TypeEvict:
-		return Need{What: "a move of children whose node has other labels", Level: 1}
+		return tree.Need{What: "a move of children whose node has other labels", Level: 1}
 	case TypeForget:
-		return Need{What: "forgetting a node", Level: 1}
+		return tree.Need{What: "forgetting a node", Level: 1}
 	case TypeNodeStops:
-		return Need{What: "children that leave a node while it stops", Level: 1}
+		return tree.Need{What: "children that leave a node while it stops", Level: 1}
 	case TypeJobTick, TypeRunJob:
-		return Need{What: "a job", Level: 1}
+		return tree.Need{What: "a job", Level: 1}
 	case TypeAccess:
-		return Need{What: "access for people and programs", Level: 1}
+		return tree.Need{What: "access for people and programs", Level: 1}
 	case TypeNetwork:
-		return Need{What: "a range of addresses for containers", Level: networkLevel}
+		return tree.Need{What: "a range of addresses for containers", Level: networkLevel}
 	case TypeBackup:
-		return Need{What: "a backup of volumes", Level: backupLevel}
+		return tree.Need{What: "a backup of volumes", Level: backupLevel}
 	case TypeMirror:
-		return Need{What: "a mirrored volume", Level: mirrorLevel}
+		return tree.Need{What: "a mirrored volume", Level: mirrorLevel}
 	case TypeExec:
-		return Need{What: "exec", Level: 2}
+		return tree.Need{What: "exec", Level: 2}
 	case TypeAudit:
-		return Need{What: "an event about a request", Level: auditLevel}
+		return tree.Need{What: "an event about a request", Level: auditLevel}
 	case TypeSites:
-		return Need{What: "settings and certificates of sites", Level: sitesLevel}
+		return tree.Need{What: "settings and certificates of sites", Level: sitesLevel}
 	case TypeNotify:
-		return Need{What: "notify", Level: 1}
+		return tree.Need{What: "notify", Level: 1}
 	case TypeKeys, TypeSecret:
-		return Need{What: "secrets and keys in the cluster", Level: 1}
+		return tree.Need{What: "secrets and keys in the cluster", Level: 1}
 	}
-	return Need{}
+	return tree.Need{}
 }
 
 // NeedsLevel implements Leveled.
-func (op BackupOp) NeedsLevel() Need {
+func (op BackupOp) NeedsLevel() tree.Need {
 	if op == BackupStop {
-		return Need{What: "cancelling a backup", Level: repositoryLevel}
+		return tree.Need{What: "cancelling a backup", Level: repositoryLevel}
 	}
-	return Need{}
+	return tree.Need{}
 }
 
 // NeedsLevel implements Leveled.
-func (op VolumeOp) NeedsLevel() Need {
+func (op VolumeOp) NeedsLevel() tree.Need {
 	if op == VolumeMarks || op == VolumeAccept {
-		return Need{What: "noticing and accepting older copies of volumes", Level: markLevel}
+		return tree.Need{What: "noticing and accepting older copies of volumes", Level: markLevel}
 	}
-	return Need{}
+	return tree.Need{}
 }
 
 // NeedsLevel implements Leveled. A leader of version 0.4 would post JSON to a receiver of plain text.
-func (n Notify) NeedsLevel() Need {
+func (n Notify) NeedsLevel() tree.Need {
 	if n.Format == "text" {
-		return Need{What: "the format text", Level: 4}
+		return tree.Need{What: "the format text", Level: 4}
 	}
-	return Need{}
+	return tree.Need{}
 }
 
 // checkNeeds refuses a command that needs a higher level than the state has.
@@ -105,8 +102,8 @@ func (s *state) checkNeeds(c *Command) error {
 
 // Needs returns the part of the command that needs the highest level; the zero Need if level 0 is
 // enough.
-func (c *Command) Needs() (most Need) {
-	leveledCommandTypes.walkNeeds(reflect.ValueOf(c).Elem(), func(n Need, _ reflect.Value) {
+func (c *Command) Needs() (most tree.Need) {
+	leveledCommandTypes.walkNeeds(reflect.ValueOf(c).Elem(), func(n tree.Need, _ reflect.Value) {
 		if n.Level > most.Level {
 			most = n
 		}
@@ -128,7 +125,7 @@ func (c *Command) Lower(level int) error {
 	if err != nil {
 		return fmt.Errorf("cannot copy a command: %w", err)
 	}
-	leveledCommandTypes.walkNeeds(reflect.ValueOf(&own).Elem(), func(n Need, field reflect.Value) {
+	leveledCommandTypes.walkNeeds(reflect.ValueOf(&own).Elem(), func(n tree.Need, field reflect.Value) {
 		if n.Level > level && field.IsValid() {
 			field.SetZero()
 		}
@@ -145,7 +142,7 @@ var leveledCommandTypes = findLeveledTypes(reflect.TypeFor[Command]())
 
 // walkNeeds calls found for everything in v that is set and needs a level. For a tagged field it passes
 // the field's value. For a Leveled value it passes the zero reflect.Value.
-func (l leveledTypes) walkNeeds(v reflect.Value, found func(Need, reflect.Value)) {
+func (l leveledTypes) walkNeeds(v reflect.Value, found func(tree.Need, reflect.Value)) {
 	if !l[v.Type()] {
 		return
 	}
@@ -167,7 +164,7 @@ func (l leveledTypes) walkNeeds(v reflect.Value, found func(Need, reflect.Value)
 		for i := range v.NumField() {
 			f := v.Type().Field(i)
 			if level := fieldLevel(f); level > 0 && !v.Field(i).IsZero() {
-				found(Need{What: strconv.Quote(specKeyOf(f)), Level: level}, v.Field(i))
+				found(tree.Need{What: strconv.Quote(specKeyOf(f)), Level: level}, v.Field(i))
 			}
 			l.walkNeeds(v.Field(i), found)
 		}

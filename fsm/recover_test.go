@@ -14,7 +14,7 @@ func TestSuccessor(t *testing.T) {
 	old := h.snapshot()
 	h.must(deleteTree("shop"), initial("c", 4))
 	present, clock := h.snapshot(), time.Duration(h.index)*time.Second
-	image, err := h.m.Successor(old, 0, 0)
+	image, err := h.m.Successor(Resealed{}, "", old, 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestSuccessor(t *testing.T) {
 // does not hold, and charges nobody for them.
 func TestSuccessorAsksForLives(t *testing.T) {
 	h := running(t)
-	image, err := h.m.Successor(h.snapshot(), 0, 0)
+	image, err := h.m.Successor(Resealed{}, "", h.snapshot(), 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +65,7 @@ func TestSuccessorOfANewerSnapshot(t *testing.T) {
 	h := running(t)
 	c := h.restored()
 	c.must(initial("c", 9), initial("c", 9))
-	image, err := h.m.Successor(c.snapshot(), 0, 0)
+	image, err := h.m.Successor(Resealed{}, "", c.snapshot(), 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,8 +82,8 @@ func TestSuccessorOfANewerSnapshot(t *testing.T) {
 // TestSuccessorOfNoCluster is refused.
 func TestSuccessorOfNoCluster(t *testing.T) {
 	h := running(t)
-	untouched(t, h, "an empty snapshot", func() error { _, err := h.m.Successor(snapshotOf(t, New()), 0, 0); return err })
-	untouched(t, &harness{failer: t, m: New()}, "a snapshot, in no cluster", func() error { _, err := New().Successor(h.snapshot(), 0, 0); return err })
+	untouched(t, h, "an empty snapshot", func() error { _, err := h.m.Successor(Resealed{}, "", snapshotOf(t, New()), 0, 0); return err })
+	untouched(t, &harness{failer: t, m: New()}, "a snapshot, in no cluster", func() error { _, err := New().Successor(Resealed{}, "", h.snapshot(), 0, 0); return err })
 }
 
 // TestRaise: a forced recovery has a new generation, in snapshots too.
@@ -126,7 +126,7 @@ func TestRecoveryAfterMissedRestores(t *testing.T) {
 	h := running(t)
 	behind := h.restored()
 	for range 9 {
-		image, err := h.m.Successor(h.snapshot(), 0, 0)
+		image, err := h.m.Successor(Resealed{}, "", h.snapshot(), 0, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -164,7 +164,7 @@ func TestRestoreMovesChildrenOffNodesThatLeft(t *testing.T) {
 			h.must(c.beforeSnapshot...)
 			saved := h.snapshot()
 			h.must(c.afterSnapshot...)
-			image, err := h.m.Successor(saved, now, wait)
+			image, err := h.m.Successor(Resealed{}, "", saved, now, wait)
 			if err == nil {
 				err = h.m.Restore(image)
 			}

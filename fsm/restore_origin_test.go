@@ -29,7 +29,7 @@ func newCluster(t *testing.T) *harness {
 // restoreBackup replaces the state of h as a restore does.
 func (h *harness) restoreBackup(backup []byte, values Resealed) {
 	h.Helper()
-	data, err := h.m.SuccessorWith(values, "ann", backup, 0, 0)
+	data, err := h.m.Successor(values, "ann", backup, 0, 0)
 	if err == nil {
 		err = h.m.Restore(data)
 	}

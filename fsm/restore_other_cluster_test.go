@@ -17,7 +17,7 @@ import (
 // moved restores a snapshot in another cluster.
 func moved(f failer, data []byte, there *Machine) *Machine {
 	f.Helper()
-	image, err := there.Successor(data, 0, time.Minute)
+	image, err := there.Successor(Resealed{}, "", data, 0, time.Minute)
 	if err != nil {
 		f.Fatalf("%v", err)
 	}
@@ -84,7 +84,7 @@ func TestNewerStateOfAnotherCluster(t *testing.T) {
 		"the cluster is at level 0; finish its upgrade first": h.snapshot(),
 		tooNew: raw(t, map[int]any{1: Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
 	} {
-		err := untouched(t, there, want, func() error { _, err := there.m.Successor(data, 0, 0); return err })
+		err := untouched(t, there, want, func() error { _, err := there.m.Successor(Resealed{}, "", data, 0, 0); return err })
 		if !strings.HasSuffix(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}

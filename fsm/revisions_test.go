@@ -47,7 +47,7 @@ func TestRevisionsRecordTheirOrigin(t *testing.T) {
 		return Command{Type: TypeApplyTree, Tree: &spec, By: "ann", Message: message}
 	}
 	first := apply(treeOf("shop", "a"), "first")
-	if need := first.Needs(); need != (Need{What: `"message"`, Level: 2}) {
+	if need := first.Needs(); need != (tree.Need{What: `"message"`, Level: 2}) {
 		t.Errorf("a message needs %v", need)
 	}
 	h.must(raiseTo(2), first, apply(treeOf("shop", "a"), "changes nothing"))

@@ -72,7 +72,7 @@ func TestRestoreKeepsCurrentCertificates(t *testing.T) {
 	next.NotAfter = 2
 	h.must(changeOfSites(SitesChange{Put: &next}))
 	h.refused(tree.ErrStale, changeOfSites(SitesChange{Put: &next}))
-	successor, err := h.m.Successor(saved, 0, 0)
+	successor, err := h.m.Successor(Resealed{}, "", saved, 0, 0)
 	if err == nil {
 		err = h.m.Restore(successor)
 	}

@@ -186,18 +186,9 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 // grant no lease from now until the restore is done.
 //
 // If the snapshot comes from another cluster, this cluster takes over its trees; see adoptForeignState.
-func (m *Machine) Successor(data []byte, now, wait time.Duration) ([]byte, error) {
-	return m.SuccessorBy("", data, now, wait)
-}
-
-// SuccessorBy is like Successor, and also records who asked for the restore if by is not empty.
-func (m *Machine) SuccessorBy(by string, data []byte, now, wait time.Duration) ([]byte, error) {
-	return m.SuccessorWith(Resealed{}, by, data, now, wait)
-}
-
-// SuccessorWith is like SuccessorBy, and also restores the encrypted values of another cluster. It
-// ignores them if the snapshot is of this cluster, which can decrypt its own values.
-func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wait time.Duration) ([]byte, error) {
+// It then also restores values, which a snapshot of this cluster does not need. If by is not empty, the
+// event stream says who asked for the restore.
+func (m *Machine) Successor(values Resealed, by string, data []byte, now, wait time.Duration) ([]byte, error) {
 	snap, err := decodeSnapshot(data)
 	if err != nil {
 		return nil, err

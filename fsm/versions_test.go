@@ -14,7 +14,7 @@ func TestRevertToAVersion(t *testing.T) {
 		return Command{Type: TypeVerb, Verb: &Verb{Verb: VerbRollout + verb, Path: "shop", Version: n}, By: "ann"}
 	}
 	first := to("revert", 1)
-	if need := first.Needs(); need != (Need{What: `"version"`, Level: 1}) {
+	if need := first.Needs(); need != (tree.Need{What: `"version"`, Level: 1}) {
 		t.Errorf("it needs %v", need)
 	}
 	h.must(raiseTo(1), applyTree(after(treeOf("shop", "a"), "net")), applyTree(treeOf("shop", "a", "b")), applyTree(treeOf("shop", "c")))

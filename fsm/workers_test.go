@@ -89,7 +89,7 @@ func TestRestoreKeepsWhatNodesAre(t *testing.T) {
 	h.must(enrollWith("dmz", "replaced", "edge"))
 	saved := h.snapshot()
 	h.must(enrollWith("dmz", "new", "edge"), workerUp("new"), enrollWith("dmz", "left", "other"), Command{Type: TypeNodeLeft, Node: &NodeRef{ID: "left"}})
-	next, err := h.m.Successor(saved, 0, 0)
+	next, err := h.m.Successor(Resealed{}, "", saved, 0, 0)
 	if err == nil {
 		err = h.m.Restore(next)
 	}

@@ -134,7 +134,7 @@ func (w *world) restoreElsewhere() {
 	w.M = fsm.New()
 	w.apply(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "other"}})
 	w.apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
-	state, err = w.M.Successor(state, w.Clock, 0)
+	state, err = w.M.Successor(fsm.Resealed{}, "", state, w.Clock, 0)
 	w.must(err)
 	w.must(w.M.Restore(state))
 }

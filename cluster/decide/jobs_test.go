@@ -218,7 +218,7 @@ func (c *jobCluster) suffer(r *rand.Rand) {
 			saved, c.m = c.snapshot(), fsm.New()
 			c.ok(c.m.Restore(saved))
 		case fault == 11:
-			older, err := c.m.Successor(saved, c.now, 0)
+			older, err := c.m.Successor(fsm.Resealed{}, "", saved, c.now, 0)
 			c.ok(err)
 			c.ok(c.m.Restore(older))
 		case fault < 18:

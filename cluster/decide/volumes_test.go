@@ -326,7 +326,7 @@ func TestRestoreKeepsCurrentVolumes(t *testing.T) {
 
 func (c *testCluster) restore(saved []byte) {
 	c.T.Helper()
-	next, err := c.M.Successor(saved, c.Clock, 0)
+	next, err := c.M.Successor(fsm.Resealed{}, "", saved, c.Clock, 0)
 	if err == nil {
 		err = c.Restore(next)
 	}
