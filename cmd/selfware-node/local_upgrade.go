@@ -20,7 +20,7 @@ import (
 )
 
 // releaseCheckTimeout limits each question that checkReleases asks the running node.
-const releaseCheckTimeout = 3 * time.Second
+const releaseCheckTimeout = 2 * time.Second
 
 func upgradeNode(c *cli.Context) error {
 	dir, err := dataDir(c)
@@ -112,10 +112,13 @@ func fetchNodeLevel(ctx context.Context, cl *client.Client) (level int, known bo
 
 // findClusterLevel returns the level of the cluster of dir. cl is a client of its node.
 func findClusterLevel(ctx context.Context, cl *client.Client, dir string) (level int, known bool) {
-	asking, cancel := context.WithTimeout(ctx, releaseCheckTimeout)
-	defer cancel()
-	if st, err := cl.Status(asking); err == nil && st.Cluster.Index > 0 {
-		return st.Cluster.Level, true
+	for _, source := range []*client.Client{cl, cl.Stale()} { // without a leader, only the second answers
+		asking, cancel := context.WithTimeout(ctx, releaseCheckTimeout)
+		st, err := source.Status(asking)
+		cancel()
+		if err == nil && st.Cluster.Index > 0 {
+			return st.Cluster.Level, true
+		}
 	}
 	return node.AskLeaderForLevel(ctx, dir) // on a worker node, nobody may read the status
 }
