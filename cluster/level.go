@@ -168,7 +168,8 @@ func (l *leader) refuseIfTooOld(s *session) bool {
 	if s.hello.Level >= level {
 		return false
 	}
-	why := fmt.Sprintf("it runs version %s, and the cluster, whose leader runs version %s, is at level %d: start the node with version %s",
+	// node.AskLeaderForLevel reads "the cluster is at level N", also in the next release.
+	why := fmt.Sprintf("it runs version %s, the leader runs version %s, and the cluster is at level %d: start the node with version %s",
 		release.Name(s.hello.Level), release.Name(release.Level), level, release.Name(release.Level))
 	record, isKnown := nodeRecord(l.n.rep.m, s.hello.Node.ID)
 	s.updateOutbox(func(o *outbox) { o.refused, o.left = why, !isKnown || record.NeverStarted() })

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -158,7 +159,8 @@ func TestTooOldANodeIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 			d := l.recv(s)
-			if !strings.Contains(d.Refused, "it runs version 0.7") || !strings.Contains(d.Refused, release.Name(release.Level)) || d.Left != tt.mustLeave {
+			want := fmt.Sprintf("it runs version 0.7, the leader runs version %s, and the cluster is at level %d", release.Name(release.Level), n.level())
+			if !strings.Contains(d.Refused, want) || d.Left != tt.mustLeave {
 				t.Errorf("%s got %+v", tt.id, d)
 			}
 		}

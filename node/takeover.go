@@ -175,8 +175,8 @@ func sendRefusedHello(ctx context.Context, dialer *mux.Dialer, addr string) (ans
 	return answer
 }
 
-// levelInRefusal returns the level that a leader has named. A leader of this release need not name it, and its cluster has
-// at least release.PreviousLevel.
+// levelInRefusal returns the level that a leader has named. A leader that refuses for another reason does not block the
+// upgrade.
 func levelInRefusal(refusal string) (level int) {
 	_, rest, _ := strings.Cut(refusal, "the cluster is at level ")
 	if _, err := fmt.Sscanf(rest, "%d", &level); err != nil {
