@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/web"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -253,6 +254,7 @@ func (s *Server) recoverPanic(w http.ResponseWriter, r *http.Request) {
 // setCommonHeaders sets the headers that every answer of this node's API has.
 func (s *Server) setCommonHeaders(h http.Header) {
 	h.Set(apitype.HeaderIndex, fmt.Sprint(s.replicaIndex()))
+	h.Set(apitype.HeaderLevel, fmt.Sprint(release.Level))
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 }

@@ -8,6 +8,8 @@ import (
 const (
 	// HeaderIndex is the log index of an answer. The answer may include later entries as well.
 	HeaderIndex = "X-Selfware-Index"
+	// HeaderLevel is Version.Level of the node that has answered. Version 0.8 does not send it.
+	HeaderLevel = "X-Selfware-Level"
 	// HeaderBy says who asks. It is recorded with the decision; "api" if absent.
 	HeaderBy = "X-Selfware-By"
 	// HeaderKey is the id of a write. A write is carried out once for each id and content,

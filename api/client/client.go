@@ -375,11 +375,6 @@ func (c *Client) Health(ctx context.Context) (apitype.Health, error) {
 	return callJSON[apitype.Health](ctx, c, request{method: http.MethodGet, path: "/v1/health"})
 }
 
-// Version returns the version of the node.
-func (c *Client) Version(ctx context.Context) (apitype.Version, error) {
-	return callJSON[apitype.Version](ctx, c, request{method: http.MethodGet, path: "/v1/version"})
-}
-
 // Hash returns the index and the hash of the node's own replica.
 func (c *Client) Hash(ctx context.Context) (apitype.Hash, error) {
 	return callJSON[apitype.Hash](ctx, c, request{method: http.MethodGet, path: "/v1/hash"})

@@ -21,7 +21,7 @@ import (
 // serve gives a client of a server that answers as told.
 func serve(t *testing.T, h http.HandlerFunc) *Client {
 	t.Helper()
-	srv := httptest.NewServer(h)
+	srv := httptest.NewServer(asNode(h))
 	t.Cleanup(srv.Close)
 	c, err := New(Config{API: srv.URL})
 	if err != nil {
@@ -194,6 +194,7 @@ func TestSilence(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		c.nodes.isChecked[0].Store(true)
 		var opened []time.Duration
 		began := time.Now()
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

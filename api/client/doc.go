@@ -14,6 +14,8 @@
 //     by default, because a caller that waits for a node to start wants to see it at once.
 //   - This package never repeats a change, except with Client.Once. The node itself repeats
 //     changes safely.
+//   - The node must run this release, the previous one or a later one. With an older node, every
+//     request except Client.Version fails with the code refused, and changes nothing.
 //
 // # Errors
 //

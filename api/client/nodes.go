@@ -16,12 +16,15 @@ type nodeList struct {
 	names []string     // as in Config
 	urls  []string     // scheme://host:port
 	last  atomic.Int32 // index of the one that answered last
+	// isChecked says for each node whether it is known to be new enough.
+	isChecked []atomic.Bool
 
 	switched func(name string) // may be nil
 }
 
 func newNodeList(cfg Config, encrypt bool) *nodeList {
 	n := &nodeList{names: append([]string{cmp.Or(cfg.Socket, cfg.API)}, cfg.Addresses...), switched: cfg.Switched}
+	n.isChecked = make([]atomic.Bool, len(n.names))
 	for i, name := range n.names {
 		switch {
 		case cfg.Socket != "":

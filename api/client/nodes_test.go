@@ -31,8 +31,14 @@ func caOf(t *testing.T) (*keys.CA, []byte) {
 	return ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Certificate()})
 }
 
-// encrypted serves with a certificate that a CA signed at some time for another name.
+// encrypted is like serveEncrypted, for a node of this release.
 func encrypted(t *testing.T, ca *keys.CA, signed time.Time, h http.HandlerFunc) *httptest.Server {
+	t.Helper()
+	return serveEncrypted(t, ca, signed, asNode(h))
+}
+
+// serveEncrypted serves with a certificate that a CA signed at some time for another name.
+func serveEncrypted(t *testing.T, ca *keys.CA, signed time.Time, h http.Handler) *httptest.Server {
 	t.Helper()
 	key, err := keys.NewNodeKey()
 	if err != nil {
@@ -113,9 +119,9 @@ func TestAfterNewKeys(t *testing.T) {
 // was sent is sent to nobody else.
 func TestNextNode(t *testing.T) {
 	var first, second atomic.Int32
-	breaks := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { first.Add(1); panic(http.ErrAbortHandler) }))
+	breaks := httptest.NewServer(asNode(func(http.ResponseWriter, *http.Request) { first.Add(1); panic(http.ErrAbortHandler) }))
 	defer breaks.Close()
-	works := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { second.Add(1); io.WriteString(w, "{}") }))
+	works := httptest.NewServer(asNode(func(w http.ResponseWriter, _ *http.Request) { second.Add(1); io.WriteString(w, "{}") }))
 	defer works.Close()
 	gone, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -143,14 +149,14 @@ func TestNextNode(t *testing.T) {
 // TestStreamGoesOnElsewhere: when the node of a stream is gone, another one continues after the last event.
 func TestStreamGoesOnElsewhere(t *testing.T) {
 	var first *httptest.Server
-	first = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	first = httptest.NewServer(asNode(func(w http.ResponseWriter, _ *http.Request) {
 		io.WriteString(w, "id: 7\ndata: {\"index\":7}\n\n")
 		http.NewResponseController(w).Flush()
 		first.Listener.Close()
 		panic(http.ErrAbortHandler)
 	}))
 	defer first.Close()
-	second := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	second := httptest.NewServer(asNode(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Get("since") == "7" {
 			io.WriteString(w, "id: 8\ndata: {\"index\":8}\n\n")
 		}

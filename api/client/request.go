@@ -24,6 +24,8 @@ import (
 const (
 	// maxAnswer limits an answer that is read into memory.
 	maxAnswer = 256 << 20
+	// maxProblem limits an error answer.
+	maxProblem = 1 << 20
 	// slowTimeout is for requests that transfer the whole state.
 	slowTimeout = 2 * time.Minute
 )
@@ -76,7 +78,6 @@ func (c *Client) sendRequest(ctx context.Context, r request) (*http.Response, er
 // sendWithoutTimeout is like sendRequest, but only ctx ends the request.
 func (c *Client) sendWithoutTimeout(ctx context.Context, r request) (*http.Response, error) {
 	var sent atomic.Int32 // net/http itself repeats requests that have a key
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { sent.Add(1) }})
 	res, err := c.sendToAnyNode(ctx, r, &sent)
 	if err != nil {
 		if r.isWrite() && sent.Load() > 0 {
@@ -99,16 +100,17 @@ func (c *Client) sendWithoutTimeout(ctx context.Context, r request) (*http.Respo
 // reached. Once a change has been sent, it is not sent to another node.
 func (c *Client) sendToAnyNode(ctx context.Context, r request, sent *atomic.Int32) (*http.Response, error) {
 	var errs []error
+	counted := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { sent.Add(1) }})
 	for i := range c.nodes.inTryOrder() {
-		req, err := c.newHTTPRequest(ctx, c.nodes.urls[i], r)
+		req, err := c.newHTTPRequest(counted, c.nodes.urls[i], r)
 		if err != nil {
 			return nil, fmt.Errorf("cannot ask the node: %w", err)
 		}
 		began := time.Now()
-		res, err := c.doWithBreaker(req)
-		if err == nil {
+		res, err := c.sendChecked(ctx, i, r, req)
+		if err == nil || isProblem(err) {
 			c.nodes.tryFirst(i)
-			return res, nil
+			return res, err
 		}
 		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.describeProxy(req)))
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) { // the next request must not use up its time in the same way
@@ -238,7 +240,7 @@ func unwrapURL(err error) error {
 // decodeProblem reads an error answer.
 func (c *Client) decodeProblem(res *http.Response) *apitype.Problem {
 	p := &apitype.Problem{}
-	text, _ := io.ReadAll(io.LimitReader(res.Body, 1<<20))
+	text, _ := io.ReadAll(io.LimitReader(res.Body, maxProblem))
 	if err := json.Unmarshal(text, p); err != nil || p.Code == "" {
 		return &apitype.Problem{
 			Title: http.StatusText(res.StatusCode), Status: res.StatusCode, Code: apitype.CodeInternal,
@@ -335,10 +337,13 @@ func (c *Client) Page(r *http.Request) (*http.Response, error) {
 		req.Header.Set("Accept-Encoding", r.Header.Get("Accept-Encoding"))
 		direct := *c.http
 		direct.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-		res, err := direct.Do(req)
-		if err == nil {
+		var res *http.Response
+		if err = c.checkVersion(r.Context(), i); err == nil {
+			res, err = direct.Do(req)
+		}
+		if err == nil || isProblem(err) {
 			c.nodes.tryFirst(i)
-			return res, nil
+			return res, err
 		}
 		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.describeProxy(req)))
 	}

@@ -92,7 +92,8 @@ func (c *Client) openStream(ctx context.Context, r request) (*http.Response, *bu
 		silent.Stop()
 		cancel()
 	}
-	res, err := c.sendWithoutTimeout(ctx, r)
+	r.noTimeout = true
+	res, err := c.sendRequest(ctx, r)
 	if err != nil {
 		end()
 		return nil, nil, err

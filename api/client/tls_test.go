@@ -30,7 +30,7 @@ func signAs(ca *keys.CA, template *x509.Certificate, public []byte) []byte {
 // askServerWith sends a credential to a server that shows a chain, and reports whether the credential has arrived.
 func askServerWith(t *testing.T, cfg Config, key *keys.NodeKey, chain ...[]byte) (arrived bool, err error) {
 	seen := make(chan struct{}, 1)
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	server := httptest.NewUnstartedServer(asNode(func(w http.ResponseWriter, _ *http.Request) {
 		seen <- struct{}{}
 		w.Write([]byte("{}"))
 	}))

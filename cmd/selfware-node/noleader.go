@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -76,8 +77,8 @@ func showLastKnown(c *cli.Context, cl *client.Client, cause error, run func(*cli
 	return cause
 }
 
-// explainWaitForLeader makes a command say so, once, if a request stays unanswered while the node knows no leader. Call
-// stop when the command has sent its last request.
+// explainWaitForLeader makes a command say so, once, if a request stays unanswered while the node knows no leader. If the
+// node turns out to be too old, it ends the command instead. Call stop when the command has sent its last request.
 func explainWaitForLeader(c *cli.Context, cl *client.Client) (stop func()) {
 	ownsScreen := c.Command.Name == "top"
 	if ownsScreen || c.Bool("stale") || c.Bool("json") && !isTerminal(os.Stderr) {
@@ -86,7 +87,8 @@ func explainWaitForLeader(c *cli.Context, cl *client.Client) (stop func()) {
 	ctx, cancel := context.WithCancel(c.Context)
 	late := time.NewTimer(leaderPatience)
 	late.Stop()
-	c.Context = httptrace.WithClientTrace(c.Context, &httptrace.ClientTrace{
+	command, endCommand := context.WithCancelCause(c.Context)
+	c.Context = httptrace.WithClientTrace(command, &httptrace.ClientTrace{
 		WroteHeaders:         func() { late.Reset(leaderPatience) },
 		GotFirstResponseByte: func() { late.Stop() },
 	})
@@ -99,7 +101,12 @@ func explainWaitForLeader(c *cli.Context, cl *client.Client) (stop func()) {
 			case <-late.C:
 			}
 			late.Reset(leaderPatience) // the node may not have noticed yet that its leader is gone
-			if h, err := cl.Health(ctx); err == nil && h.Leader == "" {
+			h, err := cl.Health(ctx)
+			if errors.As(err, new(*release.TooOldError)) {
+				endCommand(err)
+				return
+			}
+			if err == nil && h.Leader == "" {
 				fmt.Fprintln(c.App.ErrWriter, "no leader at the moment: waiting for one, which needs a majority of the voters")
 				return
 			}
