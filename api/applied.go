@@ -38,10 +38,7 @@ func (s *Server) describeApplied(name, message string, r fsm.Result) (text strin
 		}
 		var origin *supervisor.Origin
 		revision, origin = revisionCreatedAt(t, r.Index)
-		if v.Level() > 0 { // revisions are not counted at level 0
-			text += fmt.Sprintf(" (revision %d)", revision)
-		}
-		text += describeEffects(t, r.Decisions)
+		text += fmt.Sprintf(" (revision %d)", revision) + describeEffects(t, r.Decisions)
 		if update, ok := t.Rollout(); ok && update.Phase == tree.RolloutUpdating && t.Origin() != nil && origin == nil {
 			text += "; an earlier change began this update"
 		}

@@ -15,11 +15,6 @@ const auditTimeout = 2 * time.Second
 // recordAction adds an event that names the caller of a request which leads to no decision. It only logs a failure, because
 // a request such as a transfer of leadership must also work while the log is slow.
 func (s *Server) recordAction(ctx context.Context, in Written, action audit.Action, subject string) {
-	var level int
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
-	if level < audit.Level {
-		return
-	}
 	cmd := fsm.Command{Type: fsm.TypeAudit, Audit: &audit.Entry{Action: action, Subject: subject}, By: in.recordedAuthor(ctx)}
 	if in.Key != "" {
 		cmd.Request = in.Key + ".audit" // a repeated request adds no second event

@@ -55,7 +55,6 @@ func newAuditWorld(t *testing.T) *auditWorld {
 		}
 		c.RepairMirror = func(context.Context, string) (string, error) { return "clean", nil }
 	})
-	a.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	a.must(fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{Next: &fsm.Keys{Version: 1, State: 1, CA: [][]byte{{1}}}}})
 	a.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
 	ask, token := a.nodes[1].tls(t), a.grant(access.Grant{Name: "janitor", Role: access.Admin})
@@ -205,7 +204,7 @@ func changeCluster(a *auditWorld) {
 	a.check("worker-token", "", "{}")
 	a.check("unlock", "", `{"code":"x"}`)
 	a.check("set-network", "", `{"range":"10.8.0.0/16"}`)
-	a.check("set-network-firewall", "", `{"docker_user":true}`)
+	a.check("set-network-firewall", "", `{"docker_user":false}`)
 	a.check("set-url-settings", "", `{"email":"ann@shop.test"}`)
 	a.check("set-notify", "", `{"url":"http://127.0.0.1:9/","format":"json"}`)
 	a.check("remove-notify", "", "")
@@ -261,24 +260,11 @@ func changeMirrors(a *auditWorld) {
 }
 
 func TestDroppedRevisionsNameTheCaller(t *testing.T) {
-	for level, by := range map[int]string{6: "", 7: " (by tester)"} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
-			w := newRoomWorld(t, level)
-			w.stores["NODE1ID"].emptyDisk.Store(diskForBuilds(4))
-			w.rebuild("build")
-			w.mustApply(shippedShop)
-			must(upload.Remote{Client: w.client(), Tree: "shop"}.Prune(t.Context()))(t)
-			const event = "tree shop no longer keeps revision %d, to make room for new files%s\n"
-			wantWords(t, w.eventsAfter(0), fmt.Sprintf(event, 1, by), fmt.Sprintf(event, 2, by))
-		})
-	}
-}
-
-func TestRequestsAreNotRecordedBelowLevel7(t *testing.T) {
-	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 6}})
-	before := w.lastIndex()
-	if res := get(t, "POST", w.nodes[0].web.URL+"/v1/raft/transfer", `{"to":"n2"}`); res.StatusCode != 200 || w.lastIndex() != before {
-		t.Errorf("the log has grown from %d to %d: %s", before, w.lastIndex(), read(t, res))
-	}
+	w := newRoomWorld(t)
+	w.stores["NODE1ID"].emptyDisk.Store(diskForBuilds(4))
+	w.rebuild("build")
+	w.mustApply(shippedShop)
+	must(upload.Remote{Client: w.client(), Tree: "shop"}.Prune(t.Context()))(t)
+	const event = "tree shop no longer keeps revision %d, to make room for new files (by tester)\n"
+	wantWords(t, w.eventsAfter(0), fmt.Sprintf(event, 1), fmt.Sprintf(event, 2))
 }

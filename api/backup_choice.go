@@ -93,7 +93,7 @@ func (s *Server) planRestore(ctx context.Context, choice RestoreChoice) (change 
 	}
 	s.readState(func(p *stateReader) {
 		preview.Sources, preview.Volumes = b.pairVolumes(p.v, choice.Into)
-		preview.UsesUp = choice.UseUp || b.copy.Number != 0 && p.v.Level() < fsm.KeptBackupLevel
+		preview.UsesUp = choice.UseUp
 		change.Node, err = b.chooseNode(p.v, preview)
 		preview.Node = p.names.nameOf(change.Node)
 	})
@@ -150,8 +150,6 @@ func (b namedBackup) chooseNode(v fsm.View, restore apitype.RestorePreview) (str
 	holder, isInPlace := "", slices.Equal(restore.Sources, restore.Volumes)
 	if isInPlace {
 		holder = b.copy.Node
-	} else if err := requireLevel(v, fsm.KeptBackupLevel, "a restore into another volume"); err != nil {
-		return "", err
 	}
 	if restore.UsesUp && holder == "" {
 		return "", badRequest("only a copy on a node can be used up, and only for its own volumes")

@@ -33,7 +33,6 @@ func (s *Server) exportBackup(ctx context.Context, in *exportBackupInput) (*huma
 		return nil, err
 	}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		err = requireLevel(v, fsm.KeptBackupLevel, "the export of a backup")
 		if holder := v.Roster().Node(b.copy.Node); b.settings == nil && (holder == nil || holder.State != fsm.NodeAlive) {
 			err = message.Refuse(tree.ErrRefused, "backup.down", message.Plain(in.Name), message.Plain(b.copy.NodeName))
 		}

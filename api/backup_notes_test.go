@@ -14,7 +14,6 @@ func TestTokenDeploysATreeWithARepository(t *testing.T) {
 	w := newWorld(t, 1, func(c *api.Config) {
 		c.SetSecret = func(context.Context, fsm.Command, string, []byte) (fsm.Result, error) { return fsm.Result{}, nil }
 	})
-	w.commit(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	w.must(fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: "shop/key", Data: []byte("sealed")}})
 	shopWith := func(keys string) string {
 		return "name: shop\nchildren: [{id: db, run: x, user: shop, volumes: data, " + keys + "}]"

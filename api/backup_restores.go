@@ -109,9 +109,6 @@ func (s *Server) getVolumeRestore(ctx context.Context, in *volumeRestoreInput) (
 
 var statusOfRestorePhase = map[fsm.TransferPhase]string{fsm.TransferCopying: "preparing", fsm.TransferStopping: "stopping", fsm.TransferFinal: "installing"}
 
-// useUpAdvice is part of the failure, because a client of version 0.4 prints nothing else.
-const useUpAdvice = "; free some space, or use the backup up, with `volumes restore` of version 0.5 or later or with use_up=true in the API"
-
 func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 	out := apitype.VolumeRestore{ID: r.Number, Volumes: r.Volumes, At: r.At.Time(), Status: "done", Failure: p.names.replaceIDs(r.Failure)}
 	volume, _ := p.v.Volume(r.Volumes[0])
@@ -122,9 +119,6 @@ func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 		out.Status = "starting"
 	case r.Failure != "":
 		out.Status, out.MayUseUp = "failed", r.MayUseUp
-		if r.MayUseUp {
-			out.Failure += useUpAdvice
-		}
 	default:
 		out.Node, out.Migrations = volume.HomeName, listMigrationCommands(p.v, r.Volumes)
 		for _, path := range p.v.VolumeUsers(r.Volumes...) {

@@ -270,9 +270,7 @@ func (s *Server) missingBackupNotes(files ...tree.Spec) []applynote.Note {
 			}
 		}
 	}
-	level := 0
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
-	if len(names) == 0 || level < fsm.TypeBackup.NeedsLevel().Level {
+	if len(names) == 0 {
 		return nil
 	}
 	fact, remedy := volumestatus.AdviseBackup(names)

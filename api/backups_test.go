@@ -9,7 +9,7 @@ import (
 )
 
 func TestAdviceAboutVolumesWithoutBackup(t *testing.T) {
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	c, ctx := w.nodes[1].client(t), t.Context()
 	const file = "name: t\nchildren: [{id: db, run: x, volumes: data}, {id: web, run: x, volumes: uploads, backup: {schedule: manual}}]\n"
 	_, advice, _ := strings.Cut(must(c.Apply(ctx, "t", file, "ann"))(t).Message, "\n")
@@ -23,7 +23,6 @@ func TestAdviceAboutVolumesWithoutBackup(t *testing.T) {
 
 func TestBackupsOfOtherTreesAreOutOfReach(t *testing.T) {
 	w, ask := twoTrees(t, access.Grant{Role: access.Admin, As: "shop"})
-	w.commit(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, "name: secret\nchildren: [{id: db, run: x, volumes: data, backup: {schedule: manual}}]")})
 	if code, body := ask("GET", "/v1/backups", ""); code != 200 || strings.Contains(body, "secret") {
 		t.Errorf("%d %s", code, body)

@@ -5,13 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
 )
 
 func TestNotesHaveCodes(t *testing.T) {
 	w := newWorld(t, 1)
-	w.commit(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	c, ctx := w.nodes[0].client(t), t.Context()
 	const (
 		before = `name: shop

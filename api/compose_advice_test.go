@@ -20,7 +20,7 @@ func TestPauseNotesHaveAdviceForCompose(t *testing.T) {
 		if oldErr != nil || nextErr != nil {
 			t.Fatal(oldErr, nextErr)
 		}
-		notes := findPauses(&old, &next, nil, 4, profileOrDefault(""))
+		notes := findPauses(&old, &next, nil, profileOrDefault(""))
 		if len(notes) != 1 || notes[0].Path != "shop/web" || !strings.HasSuffix(composedeploy.FormatNote(notes[0]), want) {
 			t.Errorf("with %s, got %q, want one note that ends with %q", keys, notes, want)
 		}

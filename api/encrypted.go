@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,21 +13,15 @@ import (
 
 // This file takes the values of {encrypt: VALUE} out of a tree file, before anything describes or stores that file.
 
-// encryptLevel is the first level that has encrypted values.
-const encryptLevel = 4
-
 // encryptKey matches the key encrypt in a tree file, also inside a string of JSON.
 var encryptKey = regexp.MustCompile(`\bencrypt[\\"' \t]*:`)
 
 // encryptValues replaces the values in a file by names, and returns the new values for Command.Encrypted.
 func (s *Server) encryptValues(ctx context.Context, file *tree.Spec) (_ []fsm.SecretChange, err error) {
-	var level int
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { level, err = v.Level(), v.CheckEncryptedExist(file) })
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = v.CheckEncryptedExist(file) })
 	switch {
 	case err != nil || !file.HasValuesToEncrypt():
 		return nil, err
-	case level < encryptLevel:
-		return nil, fmt.Errorf("%w: encrypted values in env need level %d, and the cluster is at level %d; upgrade all nodes first", tree.ErrRefused, encryptLevel, level)
 	case s.cfg.EncryptValues == nil:
 		return nil, badRequest("this node cannot encrypt values")
 	}

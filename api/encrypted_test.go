@@ -19,7 +19,6 @@ func TestOnlyAdminsCompareEncryptedValues(t *testing.T) {
 				return nil, nil
 			}
 		})
-		w.commit(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 		const file = "name: shop\nchildren: [{id: web, run: web, user: shop, env: {DB: {encrypt: hunter2}}}]"
 		stored := parsed(t, strings.Replace(file, "encrypt: hunter2", "encrypted: shop/@stored", 1))
 		w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: stored, Encrypted: []fsm.SecretChange{{Name: "shop/@stored", Data: []byte("sealed")}}})

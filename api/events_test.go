@@ -36,7 +36,7 @@ func TestEvents(t *testing.T) {
 	w := shopWorld(t, 2)
 	c := w.nodes[1].client(t)
 	all := must(c.Events(t.Context(), "0", 1000))(t)
-	if len(all) < 6 || all[0].Sentence != "node n1 joined" || all[0].Node != "n1" || all[0].Kind != "node" {
+	if len(all) < 6 || all[1].Sentence != "node n1 joined" || all[1].Node != "n1" || all[1].Kind != "node" {
 		t.Fatalf("events %+v", all)
 	}
 	last := all[len(all)-1]
@@ -54,7 +54,7 @@ func TestEvents(t *testing.T) {
 		}
 	}
 	// An index alone stands for the whole of its entry.
-	apply := all[2].Index
+	apply := all[3].Index
 	for _, ev := range must(c.Events(t.Context(), fmt.Sprint(apply), 1000))(t) {
 		if ev.Index <= apply {
 			t.Errorf("since %d: %+v", apply, ev)
@@ -129,11 +129,11 @@ func TestStreamByHand(t *testing.T) {
 		t.Errorf("Last-Event-ID does not count before since: %q", got)
 	}
 	s = openStream(t, w.nodes[1].web.URL+"/v1/events/stream")
-	if first := s.next(); first[0] != "id: 3" {
-		t.Errorf("from now on begins at %q, want after 3", first)
+	if first := s.next(); first[0] != "id: 4" {
+		t.Errorf("from now on begins at %q, want after 4", first)
 	}
 	w.noise(1)
-	if got := s.next(); got[0] != "id: 4.0" {
+	if got := s.next(); got[0] != "id: 5.0" {
 		t.Errorf("got %q", got)
 	}
 }
@@ -192,7 +192,7 @@ func TestFollowManyEventsInOrder(t *testing.T) {
 			t.Errorf("%d after %d", ev.Index, at)
 		}
 		at = ev.Index
-		if n++; n == 2002 {
+		if n++; n == 2003 {
 			return errEnough
 		}
 		return nil

@@ -53,7 +53,6 @@ func execWorld(t *testing.T) *world {
 }
 
 func startExecTree(t *testing.T, w *world) {
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, execTree)})
 	w.start("shop/web/2", w.nodes[1], 41)
 	w.start("shop/root", w.nodes[0], 42)
@@ -181,7 +180,6 @@ children:
   - {id: last, run: ./b%[1]s}
 `
 	w := closedWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, fmt.Sprintf(file, ""))})
 	paths := []string{"shop/first", "shop/web/1", "shop/web/2", "shop/last"}
 	for i, path := range paths {
@@ -198,7 +196,6 @@ children:
 
 func TestNewContainerBesideARunningService(t *testing.T) {
 	w := execWorld(t)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	w.addVolume("t/data", "n1")
 	image := fmt.Sprintf("image: {name: 'example.com/db:1', digests: {amd64: 'sha256:%064d'}}", 1)
 	file := "edition: 2\nname: t\nchildren: [{id: db, " + image + ", volumes: {data: /data}}, {id: web, replicas: 1, " + image + "}]\n"

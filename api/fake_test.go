@@ -76,6 +76,14 @@ type option func(*api.Config)
 
 func newWorld(t *testing.T, n int, opts ...option) *world {
 	t.Helper()
+	w := newEmptyWorld(t, n, opts...)
+	w.createCluster(fsm.MaxLevel)
+	return w
+}
+
+// newEmptyWorld returns nodes whose log is empty.
+func newEmptyWorld(t *testing.T, n int, opts ...option) *world {
+	t.Helper()
 	w := &world{t: t}
 	for i := range n {
 		w.join(i+1, opts)
@@ -83,11 +91,18 @@ func newWorld(t *testing.T, n int, opts ...option) *world {
 	w.mu.Lock() // the servers are running
 	w.leader = w.nodes[0]
 	w.mu.Unlock()
+	return w
+}
+
+// createCluster writes the first entries of the log.
+func (w *world) createCluster(level int) {
 	w.must(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "test", Generation: 1}})
+	if level > 0 {
+		w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: level}})
+	}
 	for _, m := range w.nodes {
 		w.must(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: m.self}})
 	}
-	return w
 }
 
 func (w *world) join(i int, opts []option) {

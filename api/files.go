@@ -84,9 +84,6 @@ func (s *Server) addFileRoutes() {
 
 // fileCoordinator returns the coordinator, or an error if the cluster cannot ship files.
 func (s *Server) fileCoordinator() (*leader.Coordinator, error) {
-	if err := s.checkLevel2("`image` or `files`"); err != nil {
-		return nil, err
-	}
 	if s.cfg.Shipping == nil {
 		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, "the leader has no store, so the cluster cannot use `image` or `files`")
 	}

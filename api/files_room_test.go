@@ -43,19 +43,14 @@ func (s *memberStore) subtractFiles(disk store.Disk) store.Disk {
 }
 
 // newRoomWorld has three nodes, and the revisions 1 to 4 of shop.
-func newRoomWorld(t *testing.T, level int) *filesWorld {
+func newRoomWorld(t *testing.T) *filesWorld {
 	t.Parallel()
 	w := newFilesWorld(t, 3)
-	w.raiseLevelTo(level)
 	for range 4 {
 		w.rebuild("build")
 		w.mustApply(shippedShop)
 	}
 	return w
-}
-
-func (w *filesWorld) raiseLevelTo(level int) {
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: level}})
 }
 
 // rebuild gives a folder new content.
@@ -90,7 +85,7 @@ func TestOldRevisionsGiveWay(t *testing.T) {
 		"nothing to gain":        {"NODE1ID", &store.Disk{Size: 100 << 30, Free: 10 << 30}, []int{1, 2, 3, 4, 5}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newRoomWorld(t, 5)
+			w := newRoomWorld(t)
 			w.stores[c.node].emptyDisk.Store(c.disk)
 			w.rebuild("build")
 			var warnings string
@@ -125,18 +120,16 @@ func TestAdviceOfADeployWithoutRoom(t *testing.T) {
 	}
 	followers := []string{"NODE2ID", "NODE3ID"}
 	for advice, c := range map[string]struct {
-		level  int
 		nodes  []string
 		disk   *store.Disk
 		follow func(*filesWorld)
 	}{
-		"free disk space there, then": {5, followers, diskForBuilds(3), func(w *filesWorld) { setDisks(w, diskForBuilds(4), followers...) }},
-		"needs 2 inodes more":         {4, followers, diskWithInodes(15), func(w *filesWorld) { setDisks(w, diskWithInodes(17), followers...) }},
-		"raft transfer n2":            {5, []string{"NODE1ID"}, diskForBuilds(3), func(w *filesWorld) { w.elect(w.nodes[1]) }},
-		"upgrade all nodes":           {4, followers, diskForBuilds(4), func(w *filesWorld) { w.raiseLevelTo(5) }},
+		"free disk space there, then": {followers, diskForBuilds(3), func(w *filesWorld) { setDisks(w, diskForBuilds(4), followers...) }},
+		"needs 2 inodes more":         {followers, diskWithInodes(11), func(w *filesWorld) { setDisks(w, diskWithInodes(13), followers...) }},
+		"raft transfer n2":            {[]string{"NODE1ID"}, diskForBuilds(3), func(w *filesWorld) { w.elect(w.nodes[1]) }},
 	} {
 		t.Run(advice, func(t *testing.T) {
-			w := newRoomWorld(t, c.level)
+			w := newRoomWorld(t)
 			setDisks(w, c.disk, c.nodes...)
 			w.rebuild("build")
 			w.rebuild("b")
@@ -151,7 +144,7 @@ func TestAdviceOfADeployWithoutRoom(t *testing.T) {
 }
 
 func TestRoomOfOtherTrees(t *testing.T) {
-	w := newRoomWorld(t, 5)
+	w := newRoomWorld(t)
 	w.mustApply(strings.Replace(shippedShop, "shop", "staging", 1))
 	shared := w.digest()
 	w.stores["NODE1ID"].emptyDisk.Store(diskForBuilds(5))
@@ -181,7 +174,7 @@ func TestRoomOfOtherTrees(t *testing.T) {
 }
 
 func TestPruningAnotherTreeMakesRoom(t *testing.T) {
-	w := newRoomWorld(t, 5)
+	w := newRoomWorld(t)
 	blog := strings.Replace(shippedShop, "shop", "blog", 1)
 	w.rebuild("build")
 	w.stores["NODE1ID"].emptyDisk.Store(diskForBuilds(2))
@@ -205,7 +198,7 @@ func TestPruningAnotherTreeMakesRoom(t *testing.T) {
 func TestRoomIsTakenDuringADeploy(t *testing.T) {
 	for _, builds := range []int64{2, 3} {
 		t.Run(fmt.Sprint(builds, " builds fit"), func(t *testing.T) {
-			w := newRoomWorld(t, 5)
+			w := newRoomWorld(t)
 			w.rebuild("build")
 			_, _, err := w.apply(shippedShop, upload.Options{Progress: func(waitingFor string) {
 				if strings.HasPrefix(waitingFor, "the upload") {

@@ -3,7 +3,6 @@ package api_test
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -17,7 +16,6 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/clusterbackup"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
@@ -273,21 +271,6 @@ func TestARefusedTreeUploadsNothing(t *testing.T) {
 	opts := duringUpload(func() { t.Error("a block was sent") })
 	_, _, err := w.apply(strings.Replace(shippedShop, "run:", "secrets: {db: shop/missing}, run:", 1), opts)
 	wantErrorText(t, err, "missing", "nothing was uploaded")
-}
-
-func TestFilesNeedLevel2(t *testing.T) {
-	t.Parallel()
-	file := upload.File{Text: shippedShop}
-	_, _, err := upload.Apply(t.Context(), newWorld(t, 1).nodes[0].client(t), file, upload.Options{})
-	wantCode(t, err, apitype.CodeRefused, "`files` needs level 2")
-
-	version02 := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.WriteHeader(http.StatusNotFound)
-		_ = json.NewEncoder(w).Encode(apitype.Problem{Code: apitype.CodeNotFound, Detail: "there is no GET " + r.URL.Path + "; /openapi.json lists all routes"})
-	}))
-	defer version02.Close()
-	_, _, err = upload.Apply(t.Context(), must(client.New(client.Config{API: version02.URL, Timeout: poll.Deadline}))(t), file, upload.Options{})
-	wantErrorText(t, err, "`files` needs level 2", "older version")
 }
 
 func TestRightsForFiles(t *testing.T) {

@@ -28,7 +28,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// filesWorld is a world at level 2 whose nodes have real stores and coordinators, and a folder with a build.
+// filesWorld is a world whose nodes have real stores and coordinators, and a folder with a build.
 type filesWorld struct {
 	*world
 	stores  map[string]*memberStore // by node id
@@ -56,7 +56,6 @@ func newFilesWorld(t *testing.T, n int) *filesWorld {
 		s := startMemberStore(t, cfg.Cluster.(*member), w.stores)
 		w.stores[cfg.Self.ID], cfg.Shipping = s, s.coordinator
 	})
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	w.elect(w.nodes[0])
 	t.Cleanup(func() { w.endTerm() })
 	w.write("build/api", []byte("#!/bin/sh\n"))

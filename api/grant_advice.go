@@ -55,7 +55,7 @@ func (s *Server) findCallerGrant(c access.Caller) callerGrant {
 	return callerGrant{Name: grants[i].Name, Terms: grantterms.Of(grants[i]), HasExpired: grants[i].Ended(s.lastKnownClusterTime())}
 }
 
-// fetchCallerGrant returns the grant of the caller of ctx. ok is false if the leader cannot be asked, or is too old to tell.
+// fetchCallerGrant returns the grant of the caller of ctx. ok is false if the leader cannot be asked.
 func (s *Server) fetchCallerGrant(ctx context.Context) (g callerGrant, ok bool) {
 	if s.cfg.Cluster.Leads() {
 		return s.findCallerGrant(callerOf(ctx)), true

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// worldWithNonVoter is closed and at the highest level. Its nodes are the leader, a follower, and a node without a replica.
+// worldWithNonVoter is closed. Its nodes are the leader, a follower, and a node without a replica.
 func worldWithNonVoter(t *testing.T) *world {
 	w := closedWorld(t, 3, func(c *api.Config) {
 		all := c.Peers
@@ -23,7 +23,6 @@ func worldWithNonVoter(t *testing.T) *world {
 		}
 		c.HasKeys = func() bool { return true }
 	})
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	w.holdBack(w.nodes[2])
 	return w
 }

@@ -11,7 +11,7 @@ import (
 
 func TestNodeThatCannotRunImages(t *testing.T) {
 	const lack = "cannot run images: install runc"
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	w.nodes[0].machine.SetImageCheck(func(node string, _ bool) string {
 		if node == w.nodes[1].self.ID {
 			return lack

@@ -33,7 +33,7 @@ func keptRunNotes(v fsm.View, next *tree.Spec) (notes []string) {
 		return nil
 	}
 	t, names := v.Tree(next.Name), nodeNamesOf(v)
-	changes := spec.DiffAt(new(t.Spec()), next, v.Level())
+	changes := spec.Diff(new(t.Spec()), next)
 	for _, run := range runs {
 		c, _ := t.Find(run.Path)
 		if slices.ContainsFunc(changes, func(change spec.Change) bool { return endsRun(change, c, next) }) {

@@ -33,7 +33,7 @@ func TestWhichChangesEndAKeptRun(t *testing.T) {
 		"id: sql, run: a, replicas: 3":                 true,
 	} {
 		next := parse(keys)
-		changes := spec.DiffAt(old, next, 6)
+		changes := spec.Diff(old, next)
 		if got := slices.ContainsFunc(changes, func(c spec.Change) bool { return endsRun(c, kept, next) }); got != want {
 			t.Errorf("%s: got %v for %+v", keys, got, changes)
 		}

@@ -4,12 +4,10 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/fsm"
 )
 
 func TestDrainExplainsAChildThatNeverMoves(t *testing.T) {
 	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: db, run: x, move_after: never}]\n", "ann"))(t)
 	w.start("t/db", w.nodes[1], 42)

@@ -156,11 +156,9 @@ func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 		writeJobMetrics(w, p.v, max(now, p.v.Clock()))
 		writeCertificateMetrics(w, p.v)
 		writeMirrorMetrics(w, p.v)
-		if p.v.Level() > 0 { // level 0 has no counters, and zeros would be wrong
-			writeCounters(w, p.v, metrics.Restarts, tree.VerdictRestart, fsm.RestartCauses)
-			writeCounters(w, p.v, metrics.Moves, tree.VerdictMove, fsm.MoveCauses)
-			writeCounters(w, p.v, metrics.Escalations, tree.VerdictEscalate, []string{""})
-		}
+		writeCounters(w, p.v, metrics.Restarts, tree.VerdictRestart, fsm.RestartCauses)
+		writeCounters(w, p.v, metrics.Moves, tree.VerdictMove, fsm.MoveCauses)
+		writeCounters(w, p.v, metrics.Escalations, tree.VerdictEscalate, []string{""})
 	})
 	slices.SortFunc(windows, func(a, b supervisor.WindowUse) int { return cmp.Compare(b.Share, a.Share) })
 	for _, use := range windows[:min(len(windows), maxPathSeries)] {

@@ -73,9 +73,6 @@ func writeJobMetrics(w *metrics.Writer, v fsm.View, now time.Duration) {
 			}
 		}
 	}
-	if v.Level() < 2 { // results are not counted, and zeros would be wrong
-		return
-	}
 	for _, j := range all {
 		put := func(result tree.RunStatus, n int) {
 			w.Put(metrics.JobRuns, float64(n), tree.TreeName(j.path), j.path, string(result))

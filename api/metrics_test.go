@@ -35,7 +35,6 @@ func (m *member) scrape(path string, texts ...string) string {
 func TestScrapeOfTenThousandChildren(t *testing.T) {
 	need.NotShort(t)
 	w := newWorld(t, 1)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	var ids []string
 	for i := range 100 {
 		ids = append(ids, fmt.Sprint("worker-", i))
@@ -118,7 +117,6 @@ func TestUsageComesFromTheNodeOfAChild(t *testing.T) {
 
 func TestScrapeOfAJob(t *testing.T) {
 	w := newWorld(t, 1)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	s := statetest.Shop("backup")
 	s.Children[0].Job = &tree.Job{Schedule: "manual", Overlap: tree.OverlapSkip, Missed: tree.MissedRunOnce, Keep: 1}
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: s})

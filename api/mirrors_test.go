@@ -22,7 +22,7 @@ func (w *world) changeMirror(op record.Op, node int, why string) {
 
 // worldWithMirrorHosts has the plain volume t/data on n1.
 func worldWithMirrorHosts(t *testing.T) *world {
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	for _, n := range w.nodes {
 		w.must(fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Register, Node: n.self.ID, Host: &record.Host{Node: n.self.ID, Key: "k"}}})
 	}

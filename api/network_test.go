@@ -9,7 +9,6 @@ import (
 
 func TestRangeOfContainersIsCheckedAndChanged(t *testing.T) {
 	w := newWorld(t, 5)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	c, ctx := w.nodes[1].client(t), t.Context()
 	expect := func(want string) {
 		t.Helper()

@@ -32,12 +32,12 @@ func (s *Server) pauseNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 	if t == nil || len(t.Routes()) == 0 && !slices.ContainsFunc(next.Addresses(), func(a tree.Address) bool { return a.Publish != 0 }) {
 		return nil
 	}
-	return findPauses(new(t.Spec()), next, t.Scaled(), v.Level(), profileOrDefault(s.cfg.Self.Profile))
+	return findPauses(new(t.Spec()), next, t.Scaled(), profileOrDefault(s.cfg.Self.Profile))
 }
 
-func findPauses(old, next *tree.Spec, scaled []tree.Scaled, level int, profile string) []applynote.Note {
+func findPauses(old, next *tree.Spec, scaled []tree.Scaled, profile string) []applynote.Note {
 	f := pauseFinder{edition: next.Edition, profile: profile, restarts: make(map[string]bool), sizes: make(map[string]int)}
-	for _, change := range spec.DiffAt(old, next, level) {
+	for _, change := range spec.Diff(old, next) {
 		f.restarts[change.Path] = change.Effect == spec.Restarts || change.Effect == spec.InTurn
 	}
 	shape := tree.Shape{Scaled: make(map[string]tree.Scaled)}

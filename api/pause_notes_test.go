@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/tree"
 )
@@ -45,11 +44,11 @@ func TestPauseNotes(t *testing.T) {
 			scaled = []tree.Scaled{{Path: "shop/web", Size: c.scaled, Replicas: true}}
 		}
 		old := parse("v1", c.keys)
-		got := strings.Join(applynote.Texts(findPauses(old, parse("v2", c.keys+c.addedKeys), scaled, fsm.MaxLevel, "lan")), "\n")
+		got := strings.Join(applynote.Texts(findPauses(old, parse("v2", c.keys+c.addedKeys), scaled, "lan")), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: got %q", c, got)
 		}
-		if notes := findPauses(old, old, scaled, fsm.MaxLevel, "lan"); len(notes) > 0 {
+		if notes := findPauses(old, old, scaled, "lan"); len(notes) > 0 {
 			t.Errorf("%+v: an unchanged file has the notes %q", c, notes)
 		}
 	}

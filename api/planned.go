@@ -3,32 +3,13 @@ package api
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about restarts and moves in which workers take turns. They need level 2.
-
-// requireLevel2 refuses a feature in a cluster whose upgrade is not finished.
-func requireLevel2(v fsm.View, feature string) error { return requireLevel(v, 2, feature) }
-
-func requireLevel(v fsm.View, level int, feature string) error {
-	if v.Level() >= level {
-		return nil
-	}
-	const format = "%s needs level %d, and the cluster is at level %d; finish the upgrade of all nodes first, see `selfware-node upgrade --help`"
-	return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf(format, feature, level, v.Level()))
-}
-
-// checkLevel2 is requireLevel2 for the current state.
-func (s *Server) checkLevel2(feature string) (err error) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = requireLevel2(v, feature) })
-	return err
-}
+// This file is about restarts and moves in which workers take turns.
 
 // addPlanned says in st what a worker's planned restart or move waits for, and whether the restart has failed.
 func (p *stateReader) addPlanned(st *apitype.ChildStatus, c tree.Status) {
@@ -52,8 +33,8 @@ func (p *stateReader) addPlanned(st *apitype.ChildStatus, c tree.Status) {
 	}
 }
 
-// checkRestartMode checks Ask.Rolling and Ask.AtOnce. It clears AtOnce where every restart is all at once.
-func (s *Server) checkRestartMode(verb string, ask *apitype.Ask) error {
+// checkRestartMode checks Ask.Rolling and Ask.AtOnce.
+func checkRestartMode(verb string, ask apitype.Ask) error {
 	switch {
 	case !ask.Rolling && !ask.AtOnce:
 		return nil
@@ -64,12 +45,7 @@ func (s *Server) checkRestartMode(verb string, ask *apitype.Ask) error {
 	case ask.Rolling && ask.Group:
 		return badRequest("a rolling restart cannot include a group, because a group restarts together")
 	}
-	err := s.checkLevel2("a rolling restart")
-	if err != nil && ask.AtOnce {
-		ask.AtOnce = false
-		return nil
-	}
-	return err
+	return nil
 }
 
 // describeTurns describes a restart or a move in which workers wait for their turn. It returns "" if none waits.

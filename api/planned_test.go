@@ -6,13 +6,11 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/fsm"
 )
 
-// newCrowdedWorld returns a cluster of two nodes at level 2, in which both instances of t/w run on n1.
+// newCrowdedWorld returns a cluster of two nodes, in which both instances of t/w run on n1.
 func newCrowdedWorld(t *testing.T) *world {
 	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	must(w.nodes[0].client(t).Apply(t.Context(), "t", "name: t\nchildren: [{id: w, run: x, replicas: 2}]\n", "ann"))(t)
 	w.start("t/w/1", w.nodes[0], 41)
 	w.start("t/w/2", w.nodes[0], 42)
@@ -68,18 +66,6 @@ func TestSingleWorkersMoveOnlyWithAll(t *testing.T) {
 	} {
 		if got := must(c.Rebalance(t.Context(), step.ask))(t); len(got.Moves) != step.moves || !strings.Contains(got.Message, step.want) {
 			t.Errorf("%+v: got %+v", step, got)
-		}
-	}
-}
-
-func TestPlannedOperationsNeedLevel2(t *testing.T) {
-	c := newWorld(t, 1).nodes[0].client(t)
-	_, drain := c.ForceDrain(t.Context(), "n1")
-	_, restart := c.Restart(t.Context(), apitype.Ask{Path: "t", Rolling: true})
-	_, rebalance := c.Rebalance(t.Context(), apitype.Rebalance{})
-	for _, err := range []error{drain, restart, rebalance} {
-		if err == nil || !strings.Contains(err.Error(), "needs level 2") {
-			t.Errorf("got %v", err)
 		}
 	}
 }

@@ -134,7 +134,6 @@ func TestPlanNamesLostPortsThatOtherTreesUse(t *testing.T) {
 func TestPortThatKeepsItsNameDoesNotMove(t *testing.T) {
 	file := `{name: shop, children: [{id: db, image: {name: "example.com/db:1", digests: {amd64: "` + imageDigest + `"}}, ports: {p: {%s}}}]}`
 	w := closedWorld(t, 1)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	ask, admin := w.nodes[0].tls(t), w.grant(access.Grant{Name: "ann", Role: access.Admin})
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, fmt.Sprintf(file, "listen: 6379, publish: 6395"))})
 	for port, moves := range map[string]bool{"listen: 6379, at: 6395": false, "listen: 6380": true} {

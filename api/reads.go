@@ -150,9 +150,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if err != nil {
 		return apitype.Plan{}, 0, err
 	}
-	var level int
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
-	changes := spec.DiffAt(old, next, level)
+	changes := spec.Diff(old, next)
 	if changes == nil {
 		changes = []spec.Change{}
 	}

@@ -84,9 +84,6 @@ func describeRebalance(ask apitype.Rebalance, instances, singles int) string {
 
 // listRebalances checks a path, and returns the moves for it. The path of an instance stands for its child.
 func listRebalances(v fsm.View, path string) (instances, singles []decide.Rebalance, err error) {
-	if err := requireLevel2(v, "rebalance"); err != nil {
-		return nil, nil, err
-	}
 	if path != "" {
 		t := v.Tree(tree.TreeName(path))
 		if t == nil {

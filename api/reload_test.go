@@ -10,7 +10,6 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -31,7 +30,6 @@ func TestReloadGoesToTheNodeOfTheChild(t *testing.T) {
 			return "done", nil
 		}
 	})
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "shop", hooked, "ann"))(t)
 	w.start("shop/web/1", w.nodes[1], 41)

@@ -69,7 +69,7 @@ func (s *Server) describeForeignRestore(r apitype.Restore, saved apitype.Saved, 
 		if saved.Notify.Dashboard != "" {
 			flags = append(flags, "--dashboard="+saved.Notify.Dashboard)
 		}
-		lines = append(lines, "The receiver of notifications is not restored, so no problem is posted. Restoring its URL needs the recovery code and level 2. To set it again:",
+		lines = append(lines, "The receiver of notifications is not restored, so no problem is posted. Restoring its URL needs the recovery code. To set it again:",
 			"  "+cmdline.FormatWithFlags("notify set", nil, flags...))
 	}
 	if saved.HasHeartbeat && s.storedHeartbeat().Version == 0 {
@@ -111,7 +111,7 @@ func describeRestoredGrants(saved, before, after []access.Grant) (lines []string
 		lines = append(lines, "This cluster keeps its own credentials for "+textutil.AndList(replaced)+"; the saved credentials do not work.")
 	}
 	if len(commands) > 0 {
-		lines = append(lines, "The following access is not restored. Only the first restore into a cluster at level 2 that has no trees brings access back, "+
+		lines = append(lines, "The following access is not restored. Only the first restore into a cluster that has no trees brings access back, "+
 			"and never expired credentials or unused login tokens. To grant it again:")
 	}
 	return append(lines, limitRestoreNotes(commands)...)

@@ -11,14 +11,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-func newWorldAtLevel2(t *testing.T) *world {
-	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
-	return w
-}
-
 func TestApplyNamesTheRevisionAndItsEffects(t *testing.T) {
-	c := newWorldAtLevel2(t).nodes[1].client(t)
+	c := newWorld(t, 2).nodes[1].client(t)
 	const rolling = "name: t\nupdate: {parallel: %d}\nchildren: [{id: web, run: %s, replicas: 3}]"
 	for _, step := range []struct{ file, message, want string }{
 		{"name: t\nchildren: [{id: a, run: v1}, {id: b, run: v1}]", "", "Applied t (revision 1): 2 children will start"},
@@ -39,7 +33,7 @@ func TestApplyNamesTheRevisionAndItsEffects(t *testing.T) {
 }
 
 func TestHistoryTellsRevisionsApart(t *testing.T) {
-	c := newWorldAtLevel2(t).nodes[1].client(t)
+	c := newWorld(t, 2).nodes[1].client(t)
 	const file = "name: t\nchildren: [{id: web, run: x, env: {KEPT: a, %s}}]"
 	must(c.WithMessage("first & <best>").Apply(t.Context(), "t", fmt.Sprintf(file, "MODE: a, OLD: ''"), "ann"))(t)
 	must(c.WithMessage("second").ApplyAll(t.Context(), []string{fmt.Sprintf(file, "MODE: b"), "name: u\nchildren: [{id: a, run: x}]"}))(t)
@@ -62,7 +56,7 @@ func TestHistoryTellsRevisionsApart(t *testing.T) {
 }
 
 func TestRevisionDiff(t *testing.T) {
-	c := newWorldAtLevel2(t).nodes[1].client(t)
+	c := newWorld(t, 2).nodes[1].client(t)
 	const file = "name: t\nchildren: [{id: web, pool: {size: 1, max: 2, template: {run: x, env: {KEPT: a, N: v%d}}}}]"
 	must(c.Apply(t.Context(), "t", fmt.Sprintf(file, 1), ""))(t)
 	_, err := c.Diff(t.Context(), "t", 0, 0)
@@ -80,7 +74,7 @@ func TestRevisionDiff(t *testing.T) {
 }
 
 func TestViewersSeeNeitherDiffsNorCommands(t *testing.T) {
-	w := newWorldAtLevel2(t)
+	w := newWorld(t, 2)
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: web, run: x}]", "ann"))(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: web, run: x hunter2, dir: /srv/hunter2}]", "ann"))(t)
@@ -98,7 +92,7 @@ func TestViewersSeeNeitherDiffsNorCommands(t *testing.T) {
 }
 
 func TestPlanHasTheRefusal(t *testing.T) {
-	c := newWorldAtLevel2(t).nodes[0].client(t)
+	c := newWorld(t, 2).nodes[0].client(t)
 	p := must(c.Plan(t.Context(), "name: t\nchildren: [{id: a, run: x, secrets: {db: t/db}}]"))(t)
 	if !strings.Contains(p.Refusal, "t/db") || p.Notes[0] != "an apply will be "+p.Refusal {
 		t.Errorf("the plan is %+v", p)
@@ -107,7 +101,6 @@ func TestPlanHasTheRefusal(t *testing.T) {
 
 func TestPlanSaysThatAnApplyWithAForeignURLIsRefused(t *testing.T) {
 	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3}})
 	c := w.nodes[0].client(t)
 	const rest = "\nedition: 2\nchildren: [{id: web, run: x, ports: {http: {at: 8080, url: 'http://shop.test'}}}]"
 	must(c.Apply(t.Context(), "shop", "name: shop"+rest, ""))(t)
@@ -117,7 +110,7 @@ func TestPlanSaysThatAnApplyWithAForeignURLIsRefused(t *testing.T) {
 }
 
 func TestExtraInstanceIsMarkedAndNotCounted(t *testing.T) {
-	w := newWorldAtLevel2(t)
+	w := newWorld(t, 2)
 	c := w.nodes[0].client(t)
 	const file = "name: t\nupdate: {order: start_first}\nchildren: [{id: web, run: %s, replicas: 1}]"
 	must(c.Apply(t.Context(), "t", fmt.Sprintf(file, "v1"), ""))(t)

@@ -32,7 +32,6 @@ import (
 func closedWorld(t *testing.T, n int, opts ...option) *world {
 	t.Helper()
 	w := shopWorld(t, n, opts...)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
 	w.isWebRemote.Store(true)
 	return w
@@ -297,7 +296,6 @@ func TestStreamsEndWithinASecondOfARevocation(t *testing.T) {
 		w.must(applyShop(t))
 		w.start("shop/store", w.nodes[0], 1)
 		w.nodes[0].logs.write("shop/store", "stdout", "hello")
-		w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 		w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
 		for _, path := range []string{"/v1/events/stream", "/v1/logs?follow=true&path=shop/store"} {
 			ann, ended := w.grant(access.Grant{Name: "ann", Role: access.Operate}), make(chan int, 1)
@@ -354,7 +352,6 @@ func TestNoStandInIsACredential(t *testing.T) {
 
 // closeAPI closes the API of a world and returns the credential of an operator.
 func (w *world) closeAPI() func(*http.Request) {
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
 	return w.grant(access.Grant{Name: "eve", Role: access.Operate})
 }
@@ -453,8 +450,9 @@ func TestARestartedVoterWaitsForItsReplica(t *testing.T) {
 
 // TestAnEmptyReplicaDoesNotOpenTheAPI: a voter with keys has such a replica until it has replayed its log.
 func TestAnEmptyReplicaDoesNotOpenTheAPI(t *testing.T) {
-	w := shopWorld(t, 2, func(c *api.Config) { c.HasKeys = func() bool { return true } })
+	w := newEmptyWorld(t, 2, func(c *api.Config) { c.HasKeys = func() bool { return true } })
 	w.holdBack(w.nodes[1])
+	w.createCluster(fsm.MaxLevel)
 	w.closeAPI()
 	for path, want := range map[string]int{"/v1/trees/shop/spec?stale=true": http.StatusServiceUnavailable, "/v1/trees/shop/spec": http.StatusUnauthorized} {
 		if code := askOverTLS(t.Context(), w.nodes[1].server, path, func(*http.Request) {}); code != want {
@@ -466,7 +464,9 @@ func TestAnEmptyReplicaDoesNotOpenTheAPI(t *testing.T) {
 // TestStateOfAnOpenClusterAdmitsNobody: the state of version 0.1 does not say that the API is closed. Another machine needs a
 // credential all the same, with or without a leader, and root on the node does not.
 func TestStateOfAnOpenClusterAdmitsNobody(t *testing.T) {
-	w := shopWorld(t, 2)
+	w := newEmptyWorld(t, 2)
+	w.createCluster(0)
+	must(w.nodes[0].client(t).Apply(t.Context(), "shop", shop, "ann"))(t)
 	for _, isBlind := range []bool{false, true} {
 		w.nodes[1].set(func() { w.nodes[1].blind = isBlind })
 		for _, m := range w.nodes {

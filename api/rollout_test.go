@@ -46,7 +46,7 @@ func TestRollout(t *testing.T) {
 		t.Errorf("after a failure the rollout is %+v", r)
 	}
 	done := must(c.Rollout(t.Context(), tree.RolloutRevert, "roll"))(t)
-	if !strings.HasPrefix(done.Message, "rollout revert of roll is accepted") {
+	if !strings.HasPrefix(done.Message, "Rolling roll back to revision 1") {
 		t.Errorf("revert answers %q", done.Message)
 	}
 	after := must(c.Plan(t.Context(), file("v1")))(t)
@@ -54,7 +54,7 @@ func TestRollout(t *testing.T) {
 		t.Errorf("the tree is not as before: %+v", after)
 	}
 	why := must(c.Why(t.Context(), "roll"))(t)
-	if last := why.Decisions[len(why.Decisions)-1]; !strings.Contains(last.Sentence, "goes back to its former spec: asked by tester") {
+	if last := why.Decisions[len(why.Decisions)-1]; !strings.Contains(last.Sentence, "rolls back to the previous revision: asked by tester") {
 		t.Errorf("the last decision is %+v", last)
 	}
 }
@@ -62,7 +62,6 @@ func TestRollout(t *testing.T) {
 // TestFileVersions lists the files that a tree had, and goes back to one of them.
 func TestFileVersions(t *testing.T) {
 	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	c := w.nodes[1].client(t)
 	file := func(n int) string {
 		return fmt.Sprintf("name: t\nchildren: [{id: web, run: ./web %d}, {id: log, run: ./log}]", n)
@@ -88,7 +87,6 @@ func TestFileVersions(t *testing.T) {
 
 func TestOnlyReadersOfTreeFilesSeeWhatARevisionChanged(t *testing.T) {
 	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: old, run: x}, {id: web, run: x, dir: /srv/v1}]", "ann"))(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: web, run: x, dir: /srv/v2, env: {KEY: hunter2}}, {id: new, run: x}]", "ann"))(t)

@@ -3,6 +3,7 @@ package api_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -33,7 +34,7 @@ func TestStatus(t *testing.T) {
 		c.Suspects = func() map[string]string { return map[string]string{"NODE3ID": "dead", "NODE1ID": "dead"} }
 	})
 	st := must(w.nodes[2].client(t).Status(t.Context()))(t)
-	want := apitype.ClusterStatus{ID: "test", Leader: "n1", Term: 7, Index: w.index, Generation: 1, Checksum: apitype.Checksum{Verdict: "none"}}
+	want := apitype.ClusterStatus{ID: "test", Leader: "n1", Term: 7, Index: w.index, Generation: 1, Level: fsm.MaxLevel, Checksum: apitype.Checksum{Verdict: "none"}}
 	if st.Cluster != want {
 		t.Errorf("cluster %+v, want %+v", st.Cluster, want)
 	}
@@ -501,12 +502,15 @@ func TestStaleReadsNeedNoLeader(t *testing.T) {
 	must(c.Health(t.Context()))(t)
 }
 
-func TestEveryAnswerHasItsIndex(t *testing.T) {
+func TestEveryAnswerHasItsIndexAndLevel(t *testing.T) {
 	w := newWorld(t, 2)
 	for _, path := range []string{"/v1/status", "/v1/health", "/v1/trees/none", "/nowhere"} {
 		res := get(t, "GET", w.nodes[1].web.URL+path, "")
-		if got := res.Header.Get(apitype.HeaderIndex); got != "3" {
-			t.Errorf("%s: index %q, want 3", path, got)
+		if got := res.Header.Get(apitype.HeaderIndex); got != "4" {
+			t.Errorf("%s: index %q, want 4", path, got)
+		}
+		if got := res.Header.Get(apitype.HeaderLevel); got != fmt.Sprint(fsm.MaxLevel) {
+			t.Errorf("%s: level %q", path, got)
 		}
 	}
 }

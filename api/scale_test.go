@@ -23,7 +23,7 @@ func TestScale(t *testing.T) {
 		t.Errorf("the tree is %+v", tree)
 	}
 	why := must(c.Why(t.Context(), "work/jobs"))(t)
-	if last := why.Decisions[len(why.Decisions)-1]; last.Sentence != "work/jobs is scaled from 2 to 4 instances (asked by tester)" {
+	if last := why.Decisions[len(why.Decisions)-1]; last.Sentence != "work/jobs is scaled from 2 to 4 (asked by tester)" {
 		t.Errorf("the last decision is %+v", last)
 	}
 	if e := must(c.Explain(t.Context(), "work"))(t); len(e.Children) != 4 {

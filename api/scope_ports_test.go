@@ -20,7 +20,6 @@ children:
 
 func TestTokenKeepsButAddsNoReferenceToAnInsidePort(t *testing.T) {
 	w := newWorld(t, 1)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	withImage := strings.NewReplacer("IMAGE", uploadedImage).Replace
 	shop := func(keys string) string { return withImage(fmt.Sprintf("name: shop\nchildren: [{id: app, %s}]", keys)) }
 	apply := func(text string) { w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, text)}) }

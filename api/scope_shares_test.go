@@ -59,7 +59,6 @@ func TestEveryWayToGetVolumesHasAShare(t *testing.T) {
 
 func TestVolumesOfADeletedTreeCount(t *testing.T) {
 	w := newWorld(t, 1)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	ask := w.grantShop(access.Admin)
 	for _, name := range []string{"shop/old", "shopping/other"} {
 		w.must(fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeImport, Volumes: []string{name}, Node: "n1"}})
@@ -88,7 +87,6 @@ func TestConcurrentSecretsStayWithinTheShare(t *testing.T) {
 		}
 		c.SetSecrets = func(context.Context, fsm.Command, map[string][]byte) (fsm.Result, error) { return fsm.Result{}, nil }
 	})
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
 	ask := w.grantShop(access.Admin)
 	var accepted atomic.Int32
 	var requests sync.WaitGroup

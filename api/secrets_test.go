@@ -31,7 +31,6 @@ func TestSecretRoutes(t *testing.T) {
 	v := &vault{}
 	w := newWorld(t, 2, func(c *api.Config) { c.SetSecret = v.set })
 	v.w = w
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	c := w.nodes[1].client(t)
 	const file = "name: shop\nchildren: [{id: api, run: ./api, secrets: {db: shop/web/db}}]"
 	_, err := c.Apply(t.Context(), "shop", file, "ann")
@@ -61,7 +60,6 @@ func TestIDOfASecretTellsNothing(t *testing.T) {
 	v := &vault{}
 	w := newWorld(t, 1, func(c *api.Config) { c.SetSecret = v.set })
 	v.w = w
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	for _, value := range []string{"1234", "1235"} {
 		r, err := http.NewRequest(http.MethodPut, w.nodes[0].web.URL+"/v1/secrets/shop/pin", strings.NewReader(value))
 		if err != nil {

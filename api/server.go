@@ -134,7 +134,7 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	s.stopStreams()
 	servers.Wait()
 	s.closeConnections(tables, cancelRequests)
-	s.otherNodes.transport.pool.CloseIdleConnections()
+	s.otherNodes.transport.CloseIdleConnections()
 	s.wg.Wait()
 	return err
 }

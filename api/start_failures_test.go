@@ -10,7 +10,6 @@ import (
 
 func TestStatusHidesStartFailuresOfDeletedTrees(t *testing.T) {
 	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: db, run: x}]\n", "ann"))(t)
 	failure := tree.ChildEvent{Path: "t/db", Epoch: w.assign("t/db", w.nodes[1]), Type: tree.EventCrashed, Unfit: true, Detail: "x is missing"}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/fsm"
 )
 
 // TestSeveralTrees: trees are changed together or not at all, and the notes know those that come
@@ -21,11 +20,11 @@ func TestSeveralTrees(t *testing.T) {
 		t.Errorf("the plans are %+v", plans)
 	}
 	done := must(c.ApplyAll(t.Context(), []string{bake, mill}))(t)
-	if want := "Applied bake: 1 child will start; it will wait for mill/sieve: tree mill has no mill/sieve. Applied mill: 1 child will start"; done.Message != want {
+	if want := "Applied bake (revision 1): 1 child will start; it will wait for mill/sieve: tree mill has no mill/sieve. Applied mill (revision 1): 1 child will start"; done.Message != want {
 		t.Errorf("apply says %q, want %q", done.Message, want)
 	}
-	_, err := c.ApplyAll(t.Context(), []string{strings.Replace(mill, "wheel", "sail", 1), "name: bake\nchildren: [{id: oven, supervisor: {}, children: [{id: a, run: a}]}]\n"})
-	wantCode(t, err, apitype.CodeRefused, "bake/oven cannot change between a worker and a supervisor")
+	_, err := c.ApplyAll(t.Context(), []string{strings.Replace(mill, "wheel", "sail", 1), "name: bake\nchildren: [{id: oven, run: ./o, secrets: {KEY: bake/key}}]\n"})
+	wantCode(t, err, apitype.CodeRefused, "bake/key")
 	if text := must(c.Spec(t.Context(), "mill"))(t); !strings.Contains(text, "wheel") {
 		t.Errorf("mill has changed: %s", text)
 	}
@@ -99,7 +98,6 @@ func TestPlanNamesWhatIsStillToMove(t *testing.T) {
 	w := newWorld(t, 2)
 	c := w.nodes[1].client(t)
 	const file = "name: shop\nchildren:\n  - {id: a, run: x, needs: {rack: \"2\"}}\n  - {id: b, run: x, needs: {rack: \"3\"}}\n  - {id: c, run: x, needs: {rack: \"1\"}}\n"
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
 	must(c.Apply(t.Context(), "shop", file, "ann"))(t)
 	for _, path := range []string{"shop/a", "shop/b", "shop/c"} {
 		w.start(path, w.nodes[0], 7)

@@ -12,7 +12,6 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/textutil"
 )
 
 // This file changes the settings for all URLs.
@@ -51,26 +50,7 @@ func (s *Server) setURLSettings(ctx context.Context, in *urlSettingsInput) (*ans
 	}
 	plain, secure := in.Body.Ports()
 	message := fmt.Sprintf("the settings are changed; sites are served on the ports %d and %d", plain, secure)
-	note := textutil.JoinClauses(s.removedSettingsNote(change.Settings), s.replacementNote(change.Settings))
-	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeSites, Sites: &change}, message, note)
-}
-
-// removedSettingsNote names the settings that next removes and that a client of version 0.4 does not know. The node cannot
-// keep them for that client, because a client of version 0.5 sends the same request to remove them on purpose.
-func (s *Server) removedSettingsNote(next *site.Settings) string {
-	var stored site.Settings
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { stored = v.Sites().Settings })
-	var removed []string
-	if stored.ACMEInternal && !next.ACMEInternal {
-		removed = append(removed, "--acme-internal")
-	}
-	if stored.EABKeyID != "" && next.EABKeyID == "" {
-		removed = append(removed, "--eab-key-id "+stored.EABKeyID)
-	}
-	if len(removed) == 0 || next.ACME != stored.ACME { // they belong to the previous CA
-		return ""
-	}
-	return "this has removed " + textutil.AndList(removed) + " (to undo that, use `urls set` of version 0.5 or later)"
+	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeSites, Sites: &change}, message, s.replacementNote(change.Settings))
 }
 
 // sealEABKey decodes and encrypts a key for external account binding. CAs use both alphabets of base64, with and without padding.

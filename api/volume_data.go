@@ -47,9 +47,6 @@ func (s *Server) addVolumeDataRoutes(muxPath string) {
 
 // checkVolumesWork returns an error unless this node can import and export volumes.
 func (s *Server) checkVolumesWork() error {
-	if err := s.checkLevel2("a volume"); err != nil {
-		return err
-	}
 	if s.cfg.Shipping == nil {
 		return newProblem(http.StatusConflict, apitype.CodeRefused, "the leader has no store, so it cannot import or export volumes")
 	}
@@ -132,9 +129,6 @@ type volumeLoser interface {
 var _ volumeLoser = (*cluster.Node)(nil)
 
 func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*answer[apitype.Done], error) {
-	if err := s.checkLevel2("a volume"); err != nil {
-		return nil, err
-	}
 	c, ok := s.cfg.Cluster.(volumeLoser)
 	if !ok {
 		return nil, badRequest("this node cannot give up volumes; remove them first")

@@ -170,9 +170,6 @@ func (l volumeLister) addUserAndTransfer(out *apitype.Volume, volume volumestatu
 }
 
 func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[apitype.Done], error) {
-	if err := s.checkLevel2("a volume"); err != nil {
-		return nil, err
-	}
 	cmd := fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeRemove, Volumes: []string{in.Name}}}
 	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
 		text := "Removed the volume " + in.Name + "; its data is being deleted"

@@ -35,14 +35,8 @@ func wantWords(t *testing.T, text string, words ...string) {
 	}
 }
 
-func worldAtLevel2(t *testing.T) *world {
-	w := newWorld(t, 2)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
-	return w
-}
-
 func TestVolumeIsListedThroughAFailedMove(t *testing.T) {
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	c, ctx := w.nodes[1].client(t), t.Context()
 	w.addVolume("t/data", "n1")
 	w.addVolume("t/old", "n2")
@@ -79,7 +73,7 @@ func TestVolumeIsListedThroughAFailedMove(t *testing.T) {
 }
 
 func TestWhyExplainsAWaitForAVolume(t *testing.T) {
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	c, ctx := w.nodes[0].client(t), t.Context()
 	w.changeVolume(fsm.VolumeChange{Op: fsm.VolumeImport, Volumes: []string{"t/data"}, Node: "n2"})
 	must(c.Apply(ctx, "t", "name: t\nchildren: [{id: db, run: x, volumes: [data]}, {id: q, run: x, volumes: [spool]}]\n", "ann"))(t)
@@ -92,7 +86,7 @@ func TestWhyExplainsAWaitForAVolume(t *testing.T) {
 }
 
 func TestAnswersSayWhatHappensToData(t *testing.T) {
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	c, ctx := w.nodes[0].client(t), t.Context()
 	const file = "name: t\nchildren: [{id: q, run: x, replicas: 2, volumes: [data], backup: {schedule: manual}}]\n"
 	w.addVolume("t/data", "n1")
@@ -113,7 +107,7 @@ func TestAnswersSayWhatHappensToData(t *testing.T) {
 }
 
 func TestNotesAboutSharedVolumes(t *testing.T) {
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	c, ctx := w.nodes[0].client(t), t.Context()
 	file := func(keys string) string {
 		return "name: t\nchildren: [{id: web, run: x, replicas: 2, ports: {http: 80}, volumes: {html: {shared: true}}}, {id: cron, run: x, " + keys + "}]\n"
@@ -135,7 +129,7 @@ func TestNotesAboutSharedVolumes(t *testing.T) {
 }
 
 func TestWarningAboutSeparateDataBehindOneAddress(t *testing.T) {
-	c, ctx := worldAtLevel2(t).nodes[0].client(t), t.Context()
+	c, ctx := newWorld(t, 2).nodes[0].client(t), t.Context()
 	file := func(keys string) string { return "name: t\nchildren: [{id: db, run: x, " + keys + "}]\n" }
 	check := func(change, answer string, want bool) {
 		t.Helper()
@@ -169,7 +163,7 @@ func TestRestoreNamesTheVolumesOfAnotherCluster(t *testing.T) {
 	other.must(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: other.nodes[0].self}})
 	other.addVolume("t/data", "n9")
 	backup := apitype.SealSnapshot(must(other.nodes[0].machine.Snapshot())(t))
-	c := worldAtLevel2(t).nodes[0].client(t)
+	c := newWorld(t, 2).nodes[0].client(t)
 	done := must(c.RestoreSnapshot(t.Context(), bytes.NewReader(backup)))(t)
 	wantWords(t, done.Message, "does not contain the data in the volume t/data", "volumes import t/data FILE --replace")
 	if all := must(c.Volumes(t.Context()))(t); len(all) != 1 || all[0].Status != "unavailable" {
@@ -178,7 +172,7 @@ func TestRestoreNamesTheVolumesOfAnotherCluster(t *testing.T) {
 }
 
 func TestDefaultNodeOfAnImport(t *testing.T) {
-	w := worldAtLevel2(t)
+	w := newWorld(t, 2)
 	w.addVolume("t/data", "n1")
 	w.addVolume("u/data", "n2")
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, "name: v\nchildren: [{id: db, run: x, volumes: [data], needs: {rack: '2'}}]\n")})
@@ -193,7 +187,6 @@ func TestDefaultNodeOfAnImport(t *testing.T) {
 
 func TestVolumesOfOtherTreesAreOutOfReach(t *testing.T) {
 	w, ask := twoTrees(t, access.Grant{Role: access.Admin, As: "shop"})
-	w.commit(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	w.addVolume("shop/data", "n1")
 	w.addVolume("secret/data", "n1")
 	if code, body := ask("GET", "/v1/volumes", ""); code != 200 || strings.Contains(body, "secret") || !strings.Contains(body, "shop/data") {

@@ -14,7 +14,6 @@ import (
 func TestAnswersAreInWords(t *testing.T) {
 	w := newWorld(t, 2)
 	c := w.nodes[1].client(t)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	must(c.Apply(t.Context(), "roll", "name: roll\nchildren: [{id: a, run: ./a}, {id: b, run: ./b}]\n", "ann"))(t)
 	w.start("roll/a", w.nodes[1], 42)
 	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{

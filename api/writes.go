@@ -113,9 +113,6 @@ func (e Expected) requiredTag() (string, error) {
 	return "", badRequest("If-Match must be one ETag of a tree in quotes, not %s", e.IfMatch)
 }
 
-// composeLevel is the first level at which the log can say that a tree is a Compose project.
-const composeLevel = 5
-
 type applyInput struct {
 	Written
 	Expected
@@ -148,7 +145,7 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 	}
 	notes, revision := s.applyNotes(&tree, nil), 0
 	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Encrypted: encrypted, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, tree)}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { cmd.Compose = in.Compose && v.Level() >= composeLevel })
+	cmd.Compose = in.Compose
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
 		text, revision = s.describeApplied(in.Name, in.Message, r)
 		return applynote.AppendToMessage(text, notes)
@@ -205,7 +202,7 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	if in.Body.Group && !operation.TakesGroup {
 		return nil, badRequest("only restart and move can include a group, not %s", verb)
 	}
-	if err := s.checkRestartMode(verb, &in.Body); err != nil {
+	if err := checkRestartMode(verb, in.Body); err != nil {
 		return nil, err
 	}
 	if err := s.checkMoveTarget(verb, in.Body); err != nil {
@@ -283,9 +280,6 @@ type drainInput struct {
 
 func (s *Server) drainNode(ctx context.Context, in *drainInput) (*answer[apitype.Done], error) {
 	ref := fsm.NodeRef{ID: s.nodeID(in.Node), On: true, Force: in.Body != nil && in.Body.Force}
-	if err := s.checkLevel2("a forced drain"); err != nil && ref.Force {
-		return nil, err
-	}
 	note := s.volumeNote(func(v fsm.View) string { return describeBackupsOn(v, in.Node) })
 	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeDrain, Node: &ref}, "node "+in.Node+" is draining", note)
 }

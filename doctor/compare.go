@@ -3,7 +3,6 @@ package doctor
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -16,12 +15,7 @@ import (
 const (
 	answerTimeout = 3500 * time.Millisecond
 	maxSkew       = 500 * time.Millisecond
-	// unknownVersion is what version 0.2 reports if it was built without version information.
-	unknownVersion = "unknown"
 )
-
-// ErrTooOld means that a node runs a version that cannot produce a Report.
-var ErrTooOld = errors.New("its version is too old for this")
 
 // Collect asks the nodes for their reports, concurrently. missing has findings for the nodes that gave
 // no report.
@@ -46,12 +40,9 @@ func Collect(ctx context.Context, nodes []string, ask func(ctx context.Context, 
 	}
 	asking.Wait()
 	for i, err := range errs {
-		switch {
-		case err == nil:
+		if err == nil {
 			reports = append(reports, all[i])
-		case errors.Is(err, ErrTooOld):
-			missing = append(missing, Found(Watch, "version", "not examined: %v", err).Mend("upgrade it").On(nodes[i]))
-		default:
+		} else {
 			missing = append(missing, Found(Act, "node", "not examined: %v", err).Mend("run `selfware-node doctor` on its machine").On(nodes[i]))
 		}
 	}
@@ -138,7 +129,7 @@ func compareVersions(reports []Report) (all []Finding) {
 			all = append(all, f.Mend("upgrade this node to %s", newest.Version))
 		}
 	}
-	if len(all) == 0 && (newest.Version == "" || newest.Version == unknownVersion) {
+	if len(all) == 0 && newest.Version == "" {
 		return []Finding{Found(Note, "version", "not compared: the nodes were built without a version number").Mend("install a release on all nodes")}
 	}
 	return findingsOrOK(all, Found(OK, "version", "all nodes run %s", newest.Version))

@@ -116,7 +116,7 @@ func TestCompare(t *testing.T) {
 		{func(r []Report) { r[0].Answered = r[0].Answered.Add(3 * time.Second) }, ""},
 		{func(r []Report) { r[1].Version = "v1.9.0" }, "watch version b v1.9.0"},
 		{func(r []Report) { r[0].Version = "v1.10.0-rc1" }, "watch version a"},
-		{func(r []Report) { r[0].Version, r[1].Version, r[2].Version = "unknown", "unknown", "unknown" }, "note version not compared"},
+		{func(r []Report) { r[0].Version, r[1].Version, r[2].Version = "", "", "" }, "note version not compared"},
 		{func(r []Report) { r[2].Boot = "other" }, "watch machine-id c"},
 		{func(r []Report) { r[0].Probes[0].Result = resultNoAnswer }, "act ports b 7401/tcp (cluster) from a: no answer; the other direction works"},
 		{func(r []Report) { r[0].Probes[1].Result = resultRefused }, ""},

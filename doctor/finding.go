@@ -58,15 +58,13 @@ func levelForValue[T ~int64 | float64](value, watch, act T) Level {
 
 // Report is what one node has found.
 type Report struct {
-	Node    string `json:"node"`
-	Version string `json:"version"`
-	Machine string `json:"machine,omitempty" doc:"Hash of /etc/machine-id"`
-	Boot    string `json:"boot,omitempty" doc:"Hash of the kernel's boot id"`
-	Relay   bool   `json:"relay,omitempty" doc:"Its relay listens on the usual port"`
-	// CanTryContainer is false in the reports of version 0.3 and earlier.
-	CanTryContainer bool `json:"can_try_container,omitempty" doc:"It has what images need; ask with container=true to learn whether a container really starts"`
-	// MirrorPort is nil in the reports of version 0.4 and earlier.
-	MirrorPort *MirrorPort `json:"mirror_port,omitempty" doc:"Absent unless it can keep mirrored volumes"`
+	Node            string      `json:"node"`
+	Version         string      `json:"version"`
+	Machine         string      `json:"machine,omitempty" doc:"Hash of /etc/machine-id"`
+	Boot            string      `json:"boot,omitempty" doc:"Hash of the kernel's boot id"`
+	Relay           bool        `json:"relay,omitempty" doc:"Its relay listens on the usual port"`
+	CanTryContainer bool        `json:"can_try_container,omitempty" doc:"It has what images need; ask with container=true to learn whether a container really starts"`
+	MirrorPort      *MirrorPort `json:"mirror_port,omitempty" doc:"Absent unless it can keep mirrored volumes"`
 
 	Began time.Time `json:"began" doc:"By the node's clock"`
 	Ended time.Time `json:"ended"`

@@ -67,7 +67,7 @@ var (
 // The metrics of the first 1,000 jobs of the cluster.
 var (
 	JobRuns = ClusterPage.register(TypeCounter, "job_runs_total",
-		"Ended runs of a job; absent below level 2. Result: succeeded, failed, timed_out, cancelled.", "tree", "path", "result")
+		"Ended runs of a job. Result: succeeded, failed, timed_out, cancelled.", "tree", "path", "result")
 	JobSkipped      = ClusterPage.register(TypeCounter, "job_skipped_total", "Due times of a job that were skipped because the previous run had not ended.", "tree", "path")
 	JobLastSuccess  = ClusterPage.register(TypeGauge, "job_last_success_timestamp_seconds", "Unix time at which a job last succeeded; 0 if it never has.", "tree", "path")
 	JobLastDuration = ClusterPage.register(TypeGauge, "job_last_success_duration_seconds", "Duration of the last successful run of a job, including its retries.", "tree", "path")

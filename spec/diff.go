@@ -2,7 +2,6 @@ package spec
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -35,9 +34,6 @@ const (
 	// change to a job applies from its next run; a run in progress continues.
 	Scheduled = "is scheduled"
 	NextRun   = "from its next run"
-	// Refused is no longer used. It was the effect of a change between worker, supervisor and instances.
-	// Such a change now restarts the child.
-	Refused = "refused"
 )
 
 // Change is one difference between two trees.
@@ -101,12 +97,8 @@ func (c Change) String() string {
 // order of the new tree, with removed children before their siblings. If one tree is nil, everything in
 // the other is added or removed. If the names differ, the old tree is removed and the new tree is added.
 // The result is nil if there is no difference.
-func Diff(old, new *tree.Spec) []Change { return DiffAt(old, new, math.MaxInt) }
-
-// DiffAt is like Diff, but reports the effects that the changes have in a cluster at the given
-// compatibility level.
-func DiffAt(old, new *tree.Spec, level int) []Change {
-	d := differ{shorterLogAges: make(map[string]time.Duration), level: level, added: make(map[string][]workerChange), removed: make(map[string][]workerChange)}
+func Diff(old, new *tree.Spec) []Change {
+	d := differ{shorterLogAges: make(map[string]time.Duration), added: make(map[string][]workerChange), removed: make(map[string][]workerChange)}
 	switch {
 	case old == nil && new == nil:
 	case old == nil:
@@ -131,7 +123,6 @@ func DiffAt(old, new *tree.Spec, level int) []Change {
 }
 
 type differ struct {
-	level   int
 	changes []Change
 	// added and removed have the workers that are added and removed, by id.
 	added, removed map[string][]workerChange
@@ -202,11 +193,6 @@ func (d *differ) diffChild(path string, old, new *draft, by inherited) {
 	restarts = d.diffLogAge(path, old, new, restarts)
 	if (old.templateOrSelf().program.Mirror > 0) != (new.templateOrSelf().program.Mirror > 0) {
 		restarts = append(restarts, "mirror") // another size restarts nothing
-	}
-	for _, f := range fields {
-		if key := strings.TrimPrefix(f.Name, "pool.template."); d.level == 0 && (key == "stop_signal" || key == "grace") {
-			restarts = append(restarts, key)
-		}
 	}
 	by = inherited{by.wasExclusive || old.templateOrSelf().spec.Exclusive, by.isExclusive || new.templateOrSelf().spec.Exclusive, by.hasRollingUpdate || new.hasRollingUpdate()}
 	if by.wasExclusive != by.isExclusive && new.sup == nil {

@@ -222,7 +222,7 @@ func (d *differ) diffLogAge(path string, old, new *draft, restarts []string) []s
 	if was, is := logAgeOf(before), logAgeOf(after); is > 0 && (was == 0 || is < was) && old.sup == nil {
 		d.shorterLogAges[path] = is
 	}
-	if d.level >= 2 && *before.Log.WithMaxAge(time.Hour) == *after.Log.WithMaxAge(time.Hour) {
+	if *before.Log.WithMaxAge(time.Hour) == *after.Log.WithMaxAge(time.Hour) {
 		return slices.DeleteFunc(restarts, func(key string) bool { return key == "log" })
 	}
 	return restarts

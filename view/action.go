@@ -109,7 +109,7 @@ func (a Action) Command(v fsm.View) (fsm.Command, error) {
 	case "start", "stop", "restart", "move", "pause", "resume", "reset", "rollout-pause", "rollout-resume", "rollout-revert":
 		return fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{
 			Verb: a.Operation, Path: a.Target, To: a.To, Group: a.Group, Version: a.Version,
-			Rolling: a.Rolling, AtOnce: a.AtOnce && v.Level() >= 2, // below level 2, every restart is all at once
+			Rolling: a.Rolling, AtOnce: a.AtOnce,
 		}}, nil
 	case "scale":
 		return fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: a.Target, Size: a.Size}}, nil

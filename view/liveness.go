@@ -46,7 +46,7 @@ func (l *livenessSurvey) isAboutEarlierRun(c supervisor.Inspected) bool {
 }
 
 // whyUnhealthy returns why the node of c is stopping it for its health, or "", and since when c has not been ready. The
-// history has that at once. It does not have it below level 7, or if the check fails after the cluster has decided on a stop,
+// history has that at once. It does not have it if the check fails after the cluster has decided on a stop,
 // so the node's notice counts too.
 func (w *treeWalk) whyUnhealthy(c supervisor.Inspected) (reason string, since time.Duration) {
 	report, _ := w.whyNotServing(c)

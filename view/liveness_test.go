@@ -18,8 +18,8 @@ func (w *world) reportLiveness(kind notice.Kind, detail string, children ...Chil
 	w.r.Nodes = map[string]NodeReport{"id-n1": {Notices: []notice.Notice{n}, Children: children}}
 }
 
-func TestHungChildIsListedBelowLevel7(t *testing.T) {
-	w := newWorldAt(t, 6)
+func TestHungChildIsListedFromItsNotice(t *testing.T) {
+	w := newWorld(t)
 	w.do("apply {name: shop, children: [{id: a, run: x, nodes: [n1]}]}", "not-ready shop/a")
 	const reason = "its liveness check failed: 503"
 	w.reportLiveness(notice.Unhealthy, reason, ChildReport{Path: "shop/a", NotReady: reason})

@@ -58,7 +58,7 @@ type NodeReport struct {
 	PressureOn string
 	// RelayFault is why the node serves no ports.
 	RelayFault string
-	// Disks has its full disks. Nodes before version 0.4 do not report them.
+	// Disks has its full disks.
 	Disks diskreport.NodeDisks
 	// Network has the faults of its containers' network.
 	Network netmap.Faults

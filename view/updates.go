@@ -41,7 +41,7 @@ func (w *treeWalk) checkRollout() {
 	case r.Phase == tree.RolloutHalted && r.Canary:
 		resume.Text = "If the canaries work, update the other children"
 		list(UpdateHalted, waiting, "waits after its canaries,"+at, resume).addRemedies(w.undoRemedies(r, d)...)
-	case r.Phase == tree.RolloutHalted && (r.Paused || d.Cause.Kind == tree.CauseOperator): // Paused needs level 2
+	case r.Phase == tree.RolloutHalted && (r.Paused || d.Cause.Kind == tree.CauseOperator): // a pause from below level 2 has only its cause
 		list(UpdateHalted, waiting, "is paused"+at, resume).addRemedies(w.undoRemedies(r, d)...)
 	case r.Phase == tree.RolloutHalted:
 		f := list(UpdateHalted, Act, "has halted"+at, w.outdatedMigrationRemedies()...)
@@ -68,8 +68,7 @@ func (w *treeWalk) checkKeptMigrations() {
 	}
 }
 
-// migrationRemedies returns the remedies for an update that waits for the running migration at path. Below level 6,
-// restart has no effect on a migration that is already due to stop.
+// migrationRemedies returns the remedies for an update that waits for the running migration at path.
 func (w *treeWalk) migrationRemedies(path string) []Remedy {
 	endRun, logs := "If it is stuck, end this run", []Remedy{seeLogsRemedy(path)}
 	for _, run := range w.v.KeptRuns() {
@@ -77,11 +76,8 @@ func (w *treeWalk) migrationRemedies(path string) []Remedy {
 			endRun, logs = "Once "+w.names.Of(run.Node)+" is powered off, end this run of the migration", nil
 		}
 	}
-	switch status, _ := w.t.Child(path); {
-	case status.Revision == 0: // the file no longer has it
+	if status, _ := w.t.Child(path); status.Revision == 0 { // the file no longer has it
 		return append(logs, actionRemedy(endRun, "stop", path))
-	case status.Phase == tree.PhaseStopping:
-		return append(logs, actionRemedy(endRun, "stop", path), actionRemedy("Then start it", "start", path))
 	}
 	return append(logs, actionRemedy(endRun, "restart", path))
 }

@@ -33,7 +33,7 @@ type StoreReport struct {
 	Orphans  []diskreport.OrphanedCopy `json:"orphans,omitempty"`
 	// WentBack has the ids of the lost nodes that the leader refuses, because their machines were put back to a snapshot.
 	WentBack []string `json:"went_back,omitempty"`
-	// Mirrors has an entry for each mirrored volume, by its name. A leader of version 0.4 sends none.
+	// Mirrors has an entry for each mirrored volume, by its name.
 	Mirrors map[string]status.Advice `json:"mirrors,omitempty"`
 	// EarlierBackups says what the repositories of new volumes have, by the path of the backup.
 	EarlierBackups map[string]volumestatus.EarlierBackup `json:"earlier_backups,omitempty"`

@@ -56,7 +56,7 @@ type GrantStatus struct {
 	// accurate to a day.
 	Until time.Time `json:"until,omitzero"`
 	Used  time.Time `json:"used,omitzero"`
-	// Renewal is the request that grants the same access again. Nodes up to version 0.7 leave it out.
+	// Renewal is the request that grants the same access again.
 	Renewal Grant `json:"renewal,omitzero" doc:"The request that grants the same access again"`
 }
 

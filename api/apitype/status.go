@@ -131,7 +131,7 @@ type TreeStatus struct {
 	After []string `json:"after,omitempty"`
 	// WaitsFor lists the entries of After that are not up.
 	WaitsFor []Awaited `json:"waits_for,omitempty"`
-	// Compose is true if the tree was last applied from a Compose file. Nodes older than 0.8 do not send it.
+	// Compose is true if the tree was last applied from a Compose file.
 	Compose bool `json:"compose,omitempty" doc:"The tree was last applied from a Compose file"`
 	// HasEncrypted is true if any stored revision has encrypted values. Only the list of trees has it.
 	HasEncrypted bool `json:"has_encrypted,omitempty" doc:"A stored revision has encrypted values. Only in the list of trees"`
@@ -169,7 +169,7 @@ type ChildStatus struct {
 	Revision int `json:"revision,omitempty" doc:"The revision of the tree file that a worker runs, or will start with"`
 	// Image is the name of the container image in that revision.
 	Image string `json:"image,omitempty" doc:"The container image that a worker runs, as its tree file names it"`
-	// NotReady is why a worker fails its readiness check, or is being stopped as unhealthy. It needs level 2.
+	// NotReady is why a worker fails its readiness check, or is being stopped as unhealthy.
 	NotReady string `json:"not_ready,omitempty" doc:"Why a running worker fails its readiness check, or why a worker is being stopped as unhealthy"`
 	// Extra is true for an instance that only runs while the other instances are replaced.
 	Extra bool `json:"extra,omitempty" doc:"An instance that only runs while the other instances are replaced"`
@@ -279,7 +279,7 @@ type Plan struct {
 	Changes []spec.Change `json:"changes"`
 	// Notes describe further effects of the file, such as on pools that were scaled.
 	Notes []string `json:"notes,omitempty"`
-	// CodedNotes has each of Notes with its code. Nodes older than 0.8 do not send it.
+	// CodedNotes has each of Notes with its code.
 	CodedNotes []applynote.Note `json:"coded_notes,omitempty" doc:"Each of the notes with a code, by which a program can recognize it"`
 	// Refusal is the error that applying the file would get. A note also quotes it.
 	Refusal string `json:"refusal,omitempty" doc:"The error that applying the file would get; absent if it would be accepted"`
@@ -293,7 +293,7 @@ type Done struct {
 	// Index is the log index at which the request was carried out.
 	Index   uint64 `json:"index"`
 	Message string `json:"message"`
-	// CodedNotes has the notes in the Message of an apply. Nodes older than 0.8 do not send it.
+	// CodedNotes has the notes in the Message of an apply.
 	CodedNotes []applynote.Note `json:"coded_notes,omitempty" doc:"After an apply: the notes in the message, each with a code by which a program can recognize it"`
 	// Revision is the revision of the tree file after an apply of one tree, or after a rollback.
 	Revision int `json:"revision,omitempty" doc:"After an apply of one tree, or a rollback: the revision of the tree file"`
@@ -367,10 +367,5 @@ type Hash struct {
 // About reports whether the event concerns a path or anything below it. Every event matches the empty
 // path.
 func (e Event) About(path string) bool {
-	return path == "" || e.Path == path || strings.HasPrefix(e.Path, path+"/") || e.Tree == path || e.olderNodeNamesTree(path)
-}
-
-// olderNodeNamesTree reads the sentence of an event from a node that does not send Tree.
-func (e Event) olderNodeNamesTree(name string) bool {
-	return e.Tree == "" && e.Kind == string(fsm.KindTree) && strings.HasPrefix(e.Sentence, "tree "+name+" ")
+	return path == "" || e.Path == path || strings.HasPrefix(e.Path, path+"/") || e.Tree == path
 }

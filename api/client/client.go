@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -125,12 +124,7 @@ func (c *Client) Apply(ctx context.Context, name, text, by string) (apitype.Done
 		method: http.MethodPut, path: "/v1/trees/" + url.PathEscape(name), query: query,
 		body: []byte(text), contentType: "application/yaml", by: by, conditional: true,
 	}
-	done, err := callJSON[apitype.Done](ctx, c, r)
-	if c.isCompose && oldnode.LacksQueryParameter(err) { // the cluster is below level 5, so it would ignore the parameter
-		query.Del("compose")
-		return callJSON[apitype.Done](ctx, c, r)
-	}
-	return done, err
+	return callJSON[apitype.Done](ctx, c, r)
 }
 
 // Plan returns what applying the text of a tree file would change. It changes nothing.
@@ -175,8 +169,7 @@ func (c *Client) VerbGroup(ctx context.Context, verb, path, to string) (apitype.
 	return postJSON[apitype.Done](ctx, c, "/v1/"+url.PathEscape(verb), apitype.Ask{Path: path, To: to, Group: true})
 }
 
-// Rollout pauses, resumes or reverts the update of a tree. From level 2 on, it also reverts an update that
-// has finished.
+// Rollout pauses, resumes or reverts the update of a tree. It also reverts an update that has finished.
 func (c *Client) Rollout(ctx context.Context, verb tree.RolloutVerb, tree string) (apitype.Done, error) {
 	return postJSON[apitype.Done](ctx, c, "/v1/rollout/"+url.PathEscape(string(verb)), apitype.Ask{Path: tree})
 }

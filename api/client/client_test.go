@@ -15,13 +15,14 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/supervisor/breaker"
 )
 
 // serve gives a client of a server that answers as told.
 func serve(t *testing.T, h http.HandlerFunc) *Client {
 	t.Helper()
-	srv := httptest.NewServer(asNode(h))
+	srv := fakeapi.NewServer(h)
 	t.Cleanup(srv.Close)
 	c, err := New(Config{API: srv.URL})
 	if err != nil {

@@ -2,7 +2,6 @@ package client
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,7 +13,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 )
 
 // maxLogLine limits a line that arrives in parts. Nodes send at most half as much.
@@ -31,8 +29,7 @@ type LogOptions struct {
 
 	Last int  // instead of Tail: lines of all streams together
 	All  bool // instead of Tail: all lines
-	// The following fields select lines before the tail is taken. Nodes of version 0.1 refuse them, and
-	// refuse All.
+	// The following fields select lines before the tail is taken.
 	Since time.Time
 	Run   int    // by its number on the node; -1 is the last one
 	Epoch uint64 // of a run
@@ -119,21 +116,8 @@ func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 	return true, l.readLines(r)
 }
 
-// openLog opens the log stream. If a node on the way does not know all options, it tries again with the
-// basic options.
 func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
-	res, r, err := l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), read: true})
-	plain := LogOptions{Follow: opt.Follow, Tail: cmp.Or(opt.Last, opt.Tail), Stream: opt.Stream, Node: opt.Node}
-	var p *apitype.Problem
-	switch {
-	case opt == plain || !errors.As(err, &p) || !oldnode.LacksQueryParameter(p):
-		return res, r, err
-	case opt.All || !opt.Since.IsZero() || opt.Run != 0 || opt.Epoch != 0 || opt.Grep != "":
-		p.Detail = "cannot select lines of " + l.path + " by time, run or text: its node, the leader or the node that was asked " +
-			"runs a version that is too old for that; upgrade it, or read the log without these options"
-		return nil, nil, p
-	}
-	return l.openLog(ctx, plain)
+	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), read: true})
 }
 
 func (l *logFollower) readLines(r *bufio.Reader) error {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/view"
 )
 
@@ -40,7 +39,7 @@ func (c *Client) TestNotify(ctx context.Context) (apitype.Done, error) {
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/notify/test", keyless: true, slow: true})
 }
 
-// SetHeartbeat makes the leader request a URL every minute. The cluster must be at level 4.
+// SetHeartbeat makes the leader request a URL every minute.
 func (c *Client) SetHeartbeat(ctx context.Context, to apitype.Heartbeat) (apitype.Done, error) {
 	r := request{method: http.MethodPut, path: "/v1/notify/heartbeat"}
 	r.setJSONBody(to)
@@ -84,15 +83,10 @@ func (c *Client) MachineUsage(ctx context.Context) ([]apitype.NodeUsage, error) 
 
 // Examine has a node check its machine and probe the ports of the others.
 func (c *Client) Examine(ctx context.Context, node string) (doctor.Report, error) {
-	r, err := getJSON[doctor.Report](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/doctor", nil)
-	if oldnode.LacksRoute(err) {
-		err = doctor.ErrTooOld
-	}
-	return r, err
+	return getJSON[doctor.Report](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/doctor", nil)
 }
 
-// ExamineOutside is the quick part of Examine that is about traffic from and to the internet. Nodes of version 0.4 and earlier
-// refuse it.
+// ExamineOutside is the quick part of Examine that is about traffic from and to the internet.
 func (c *Client) ExamineOutside(ctx context.Context, node string) (doctor.Report, error) {
 	return getJSON[doctor.Report](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/doctor", url.Values{"outside": {"true"}})
 }
@@ -101,11 +95,7 @@ func (c *Client) ExamineOutside(ctx context.Context, node string) (doctor.Report
 // Config.Timeout does not apply.
 func (c *Client) TryContainer(ctx context.Context, node string) (doctor.Report, error) {
 	path := "/v1/nodes/" + url.PathEscape(node) + "/doctor"
-	r, err := callJSON[doctor.Report](ctx, c, request{method: http.MethodGet, path: path, query: url.Values{"container": {"true"}}, read: true, noTimeout: true})
-	if oldnode.LacksQueryParameter(err) { // a node of version 0.3 does not pass the request on
-		err = doctor.ErrTooOld
-	}
-	return r, err
+	return callJSON[doctor.Report](ctx, c, request{method: http.MethodGet, path: path, query: url.Values{"container": {"true"}}, read: true, noTimeout: true})
 }
 
 // Details returns the log, goroutines, limits and metrics of a node. With brief it returns only the

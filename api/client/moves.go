@@ -7,19 +7,18 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 )
 
-// Restart is like Verb for a restart, with all options. Ask.Rolling needs a cluster at level 2.
+// Restart is like Verb for a restart, with all options.
 func (c *Client) Restart(ctx context.Context, ask apitype.Ask) (apitype.Done, error) {
 	return postJSON[apitype.Done](ctx, c, "/v1/restart", ask)
 }
 
 // ForceDrain is like Drain, but moves all children at once, and stops those that fit on no other node. It also works on
-// a node that is draining already. The cluster must be at level 2.
+// a node that is draining already.
 func (c *Client) ForceDrain(ctx context.Context, node string) (apitype.Done, error) {
 	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", apitype.Drain{Force: true})
 }
 
-// Rebalance spreads instances that share a node over other nodes. It returns when the moves are planned. The cluster
-// must be at level 2.
+// Rebalance spreads instances that share a node over other nodes. It returns when the moves are planned.
 func (c *Client) Rebalance(ctx context.Context, ask apitype.Rebalance) (apitype.Rebalanced, error) {
 	return postJSON[apitype.Rebalanced](ctx, c, "/v1/rebalance", ask)
 }

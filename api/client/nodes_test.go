@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -34,7 +35,7 @@ func caOf(t *testing.T) (*keys.CA, []byte) {
 // encrypted is like serveEncrypted, for a node of this release.
 func encrypted(t *testing.T, ca *keys.CA, signed time.Time, h http.HandlerFunc) *httptest.Server {
 	t.Helper()
-	return serveEncrypted(t, ca, signed, asNode(h))
+	return serveEncrypted(t, ca, signed, fakeapi.Handler(h))
 }
 
 // serveEncrypted serves with a certificate that a CA signed at some time for another name.
@@ -119,9 +120,9 @@ func TestAfterNewKeys(t *testing.T) {
 // was sent is sent to nobody else.
 func TestNextNode(t *testing.T) {
 	var first, second atomic.Int32
-	breaks := httptest.NewServer(asNode(func(http.ResponseWriter, *http.Request) { first.Add(1); panic(http.ErrAbortHandler) }))
+	breaks := fakeapi.NewServer(func(http.ResponseWriter, *http.Request) { first.Add(1); panic(http.ErrAbortHandler) })
 	defer breaks.Close()
-	works := httptest.NewServer(asNode(func(w http.ResponseWriter, _ *http.Request) { second.Add(1); io.WriteString(w, "{}") }))
+	works := fakeapi.NewServer(func(w http.ResponseWriter, _ *http.Request) { second.Add(1); io.WriteString(w, "{}") })
 	defer works.Close()
 	gone, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -149,18 +150,18 @@ func TestNextNode(t *testing.T) {
 // TestStreamGoesOnElsewhere: when the node of a stream is gone, another one continues after the last event.
 func TestStreamGoesOnElsewhere(t *testing.T) {
 	var first *httptest.Server
-	first = httptest.NewServer(asNode(func(w http.ResponseWriter, _ *http.Request) {
+	first = fakeapi.NewServer(func(w http.ResponseWriter, _ *http.Request) {
 		io.WriteString(w, "id: 7\ndata: {\"index\":7}\n\n")
 		http.NewResponseController(w).Flush()
 		first.Listener.Close()
 		panic(http.ErrAbortHandler)
-	}))
+	})
 	defer first.Close()
-	second := httptest.NewServer(asNode(func(w http.ResponseWriter, r *http.Request) {
+	second := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Get("since") == "7" {
 			io.WriteString(w, "id: 8\ndata: {\"index\":8}\n\n")
 		}
-	}))
+	})
 	defer second.Close()
 	var got []uint64
 	enough := errors.New("enough")

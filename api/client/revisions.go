@@ -9,7 +9,7 @@ import (
 )
 
 // WithMessage returns a client whose Apply and ApplyAll store a message of at most 512 characters with
-// the revisions that they create. The cluster must be at level 2.
+// the revisions that they create.
 func (c *Client) WithMessage(message string) *Client {
 	copy := *c
 	copy.message = message

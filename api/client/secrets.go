@@ -21,7 +21,7 @@ func (c *Client) SetSecret(ctx context.Context, name string, value []byte) (apit
 }
 
 // SetSecrets sets several secrets in one step: all of them, or none. A child that uses several of them
-// restarts once. The cluster must be at level 2.
+// restarts once.
 func (c *Client) SetSecrets(ctx context.Context, values map[string][]byte) (apitype.Done, error) {
 	return postJSON[apitype.Done](ctx, c, "/v1/secrets", apitype.SecretValues{Values: values})
 }
@@ -32,7 +32,7 @@ func (c *Client) RemoveSecret(ctx context.Context, name string) (apitype.Done, e
 }
 
 // RestoreWithSecrets restores the backup of another cluster together with the values that
-// api.SavedSecrets and api.SavedNotifyURL return. The cluster must be at level 2.
+// api.SavedSecrets and api.SavedNotifyURL return.
 func (c *Client) RestoreWithSecrets(ctx context.Context, restore apitype.Restore) (apitype.Done, error) {
 	r := request{method: http.MethodPost, path: "/v1/raft/restore", slow: true, keyless: true}
 	r.setJSONBody(restore)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -30,7 +31,7 @@ func signAs(ca *keys.CA, template *x509.Certificate, public []byte) []byte {
 // askServerWith sends a credential to a server that shows a chain, and reports whether the credential has arrived.
 func askServerWith(t *testing.T, cfg Config, key *keys.NodeKey, chain ...[]byte) (arrived bool, err error) {
 	seen := make(chan struct{}, 1)
-	server := httptest.NewUnstartedServer(asNode(func(w http.ResponseWriter, _ *http.Request) {
+	server := httptest.NewUnstartedServer(fakeapi.Handler(func(w http.ResponseWriter, _ *http.Request) {
 		seen <- struct{}{}
 		w.Write([]byte("{}"))
 	}))

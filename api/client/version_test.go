@@ -15,19 +15,8 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
-
-// asNode returns a handler that tells its version like a node of this release, and passes all other requests to h.
-func asNode(h http.HandlerFunc) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(apitype.HeaderLevel, fmt.Sprint(release.Level))
-		if r.URL.Path == versionPath {
-			io.WriteString(w, versionAnswer(release.Level))
-			return
-		}
-		h(w, r)
-	}
-}
 
 func versionAnswer(level int) string {
 	if level == 0 {
@@ -137,7 +126,7 @@ func TestVersionIsAskedAtMostOnce(t *testing.T) {
 }
 
 func TestEachAddressIsChecked(t *testing.T) {
-	first := httptest.NewServer(asNode(say("{}")))
+	first := fakeapi.NewServer(say("{}"))
 	defer first.Close()
 	old, oldURL := startNodeOfLevel(t, release.PreviousLevel-1)
 	c := newClient(t, Config{API: first.URL, Addresses: []string{oldURL}})

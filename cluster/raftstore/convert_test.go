@@ -240,18 +240,6 @@ func TestConversionWaitsForRoom(t *testing.T) {
 	must(t, s.StoreLogs(large(12, 20, reserveSize/20)))
 }
 
-// TestMoveLogDoesNothing: programs that were written for version 0.2 may still call it.
-func TestMoveLogDoesNothing(t *testing.T) {
-	dir := t.TempDir()
-	s, err := Open(Config{Dir: dir})
-	must(t, err)
-	if s.CanMoveLog() {
-		t.Error("CanMoveLog is true")
-	}
-	must(t, s.StoreLogs(entries(1, 2, 1)), s.MoveLog(t.Context()), s.Close())
-	checkConverted(t, dir)
-}
-
 // convertAndWrite are the steps of a process that is killed. They begin and remove segments, as a node does
 // that has no room to convert, then convert the log, and write again.
 var convertAndWrite = []func(*Store) error{

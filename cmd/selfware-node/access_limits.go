@@ -46,17 +46,12 @@ func adviseRenewingGrant(c *cli.Context, cl *client.Client) string {
 // either grant.
 func warnOfLostLimits(c *cli.Context, old apitype.GrantStatus, next apitype.Grant) {
 	terms := grantterms.Terms(old.Renewal)
-	isComplete := terms.Role != ""
-	if !isComplete { // a node of version 0.7 only tells whether a grant expires, as a login does
-		terms = grantterms.Terms{Role: old.Role, Tree: old.Tree, As: old.As, Hosts: old.Hosts, Local: old.Local, From: old.From}
-		terms.Print = old.Until.IsZero() && !old.Local && old.From == ""
-	}
 	lost := grantterms.ListLostLimits(terms, grantterms.Terms(next))
 	for _, clause := range lost {
 		fmt.Fprintf(c.App.ErrWriter, "warning: %s\n", show.Clean(old.Name+" "+clause))
 	}
 	narrowed, exists := grantterms.Intersect(terms, grantterms.Terms(next))
-	if len(lost) > 0 && isComplete && exists {
+	if len(lost) > 0 && exists {
 		fmt.Fprintf(c.App.ErrWriter, "If you did not mean that, run\n  %s\n", show.Clean(narrowed.Command(old.Name)))
 	}
 }

@@ -2,21 +2,21 @@ package main
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 func TestApplyWarnsIfItCannotAskForEarlierBackups(t *testing.T) {
 	for status, wantWarning := range map[int]bool{http.StatusOK: false, http.StatusInternalServerError: true} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		server := fakeapi.NewServer(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(status)
 			w.Write([]byte("{}"))
-		}))
+		})
 		defer server.Close()
 		cl, err := client.New(client.Config{API: server.URL})
 		if err != nil {

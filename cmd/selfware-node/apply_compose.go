@@ -105,11 +105,6 @@ func omitRefusalForSecrets(p *apitype.Plan, secrets []string) {
 // completePlan adds the risks to a plan, and adapts its notes. JSON keeps the notes that the risks replace.
 func (d *composeDeploy) completePlan(files *upload.Deploy, p *treePlan) (err error) {
 	omitRefusalForSecrets(&p.Plan, d.missingSecrets)
-	if len(p.CodedNotes) == 0 {
-		for i, note := range p.Notes {
-			p.Notes[i] = composedeploy.RewriteAdviceOfOlderNode(note)
-		}
-	}
 	p.Risks, err = d.listRisks(files, d.Running, p.Plan)
 	if err != nil {
 		return err

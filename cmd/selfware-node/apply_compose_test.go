@@ -21,7 +21,7 @@ func TestPlanAnnouncesNoRefusalForASecretThatApplySets(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if omitRefusalForSecrets(&plan, []string{secret}); willBeRefused(plan) != isRefused {
+		if omitRefusalForSecrets(&plan, []string{secret}); plan.Refusal != "" != isRefused {
 			t.Errorf("apply sets %s, and the plan is %+v", secret, plan)
 		}
 	}

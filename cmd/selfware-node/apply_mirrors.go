@@ -22,7 +22,7 @@ import (
 func checkDeployedMirrors(c *cli.Context, cl *client.Client, trees []string) error {
 	ctx, cancel := context.WithTimeout(c.Context, previewTimeout)
 	defer cancel()
-	volumes, _ := cl.Volumes(ctx) // a node of an earlier version has none
+	volumes, _ := cl.Volumes(ctx) // the deploy itself has succeeded
 	return reportMirrors(c.App.Writer, volumes, trees)
 }
 
@@ -92,7 +92,7 @@ func (f *conversionFollower) waitForRemaining(ctx context.Context, settled map[s
 		return found && !needsOperator && v.Mirror != nil && v.Mirror.State == "converting"
 	}
 	for {
-		volumes, err := f.fetchVolumes(ctx) // a node of an earlier version has none
+		volumes, err := f.fetchVolumes(ctx)
 		if !slices.ContainsFunc(volumes, isAwaited) && (err == nil || !hasWaited) {
 			return hasWaited, nil
 		}

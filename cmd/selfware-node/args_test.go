@@ -28,7 +28,7 @@ func TestArrange(t *testing.T) {
 		{"why shop/a --json", "why --json -- shop/a", ""},
 		{"apply t.yaml --wait --timeout 5s", "apply --wait --timeout=5s -- t.yaml", ""},
 		{"apply --timeout 5s t.yaml --wait", "apply --timeout=5s --wait -- t.yaml", ""},
-		{"logs shop/a -f --tail=3", "logs --follow --tail=3 -- shop/a", ""},
+		{"logs shop/a -f --lines=3", "logs --follow --lines=3 -- shop/a", ""},
 		{"why shop/a --data d", "--data=d why -- shop/a", ""},
 		{"--data d why shop/a", "--data=d why -- shop/a", ""},
 		{"raft --api h:1 transfer n1", "--api=h:1 raft transfer -- n1", ""},
@@ -54,8 +54,8 @@ func TestArrange(t *testing.T) {
 		// Values.
 		{"move shop/a --to", "", "--to needs a value"},
 		{"move --to --json shop/a", "", "if the value begins with a dash, write --to=--json"},
-		{"drain n1 --deadline", "", "--deadline needs a value"},
-		{"drain n1 --deadline 1s --deadline 2s", "", "--deadline is given twice"},
+		{"drain n1 --timeout", "", "--timeout needs a value"},
+		{"drain n1 --timeout 1s --timeout 2s", "", "--timeout is given twice"},
 		{"logs a --follow -f", "", "--follow is given twice"},
 		{"--data a status --data b", "", "--data is given twice"},
 

@@ -164,9 +164,9 @@ func TestRefused(t *testing.T) {
 		{"init --no-run --data foreign", 1, `it holds "some.file" but no node.json`},
 		{"init --no-run --data e --bind nowhere", 1, "cannot bind to"},
 		{"init --no-run --data e --profile slow", 1, "slow"},
-		{"join 127.0.0.1 --token-file tok --data e --wait 0s", 1, "cannot join: "},
-		{"join a/b --token-file d/token --data e --wait 0s", 1, `cannot join "a/b"`},
-		{"join 127.0.0.1:9 --token-file d/token --data e --wait 0s", 1, "connection refused"},
+		{"join 127.0.0.1 --token-file tok --data e --timeout 0s", 1, "cannot join: "},
+		{"join a/b --token-file d/token --data e --timeout 0s", 1, `cannot join "a/b"`},
+		{"join 127.0.0.1:9 --token-file d/token --data e --timeout 0s", 1, "connection refused"},
 		{"raft snapshot restore shot --data d", 1, "this file was not written by `raft snapshot save`"},
 		{"recover --data d", 1, "cannot recover d"},
 		{"recover --data none", 1, "cannot recover none"},
@@ -204,7 +204,7 @@ func TestRefused(t *testing.T) {
 		{"init --data e --port seven", 2, "seven"},
 		{"events --since yesterday --data d", 2, "write how long ago"},
 		{"logs shop/a --stream both1 --data d", 2, "stdout, stderr or both"},
-		{"logs shop/a --tail=-1 --data d", 2, "at least 0"},
+		{"logs shop/a --lines=-1 --data d", 2, "must be from 0"},
 		{"tree --file --data d", 2, "TREE is missing"},
 		{"tree --file shop --json --data d", 2, "at once"},
 		{"dev --nodes 0", 2, "at least 1"},
@@ -255,7 +255,7 @@ func TestEnvironment(t *testing.T) {
 		{[]string{"SELFWARE_DATA=d", "SELFWARE_API=127.0.0.1:1"}, "status", 2, "are both set"},
 		{[]string{"http_proxy=http://127.0.0.1:1"}, "status --api 10.0.0.9", 1, "http_proxy is set, so the request went to the proxy 127.0.0.1:1: to reach the node without it, set NO_PROXY=10.0.0.9"},
 		{[]string{"SELFWARE_DATA=d"}, "recover", 1, "cannot recover d:"},
-		{[]string{"SELFWARE_TOKEN=sw1-aaaa"}, "join 127.0.0.1 --data e --wait 0s", 1, "cannot join: "},
+		{[]string{"SELFWARE_TOKEN=sw1-aaaa"}, "join 127.0.0.1 --data e --timeout 0s", 1, "cannot join: "},
 	}
 	for _, tt := range tests {
 		t.Run(tt.args, func(t *testing.T) {

@@ -19,7 +19,7 @@ const (
 )
 
 // fetchChildReports adds to each child's status in trees what the child reports about itself. Nodes that
-// do not answer in time, or are too old for the request, are left out.
+// do not answer in time are left out.
 func fetchChildReports(ctx context.Context, cl *client.Client, nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 	if len(nodes) > maxReportNodes {
 		return

@@ -4,26 +4,26 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 // TestHear: in large clusters no node is asked. Otherwise those with children are, and a node
 // that does not answer is left out.
 func TestHear(t *testing.T) {
 	var asked atomic.Int32
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		asked.Add(1)
 		if r.URL.Path != "/v1/says" || r.URL.Query().Get("node") == "N2" {
-			http.NotFound(w, r) // an old one, say
+			http.NotFound(w, r)
 			return
 		}
 		_ = json.NewEncoder(w).Encode([]apitype.Says{{Path: "shop/a", Node: "n1", Status: "at work"}, {Path: "shop/b", Node: "n1", Status: "it has left"}})
-	}))
+	})
 	defer srv.Close()
 	cl, err := client.New(client.Config{API: srv.Listener.Addr().String()})
 	if err != nil {

@@ -65,22 +65,12 @@ func printPlans(c *cli.Context, plans []treePlan) error {
 		return printJSON(c, plans[0])
 	}
 	for _, p := range plans {
-		if len(plans) > 1 || willBeRefused(p.Plan) {
+		if len(plans) > 1 || p.Plan.Refusal != "" {
 			p.Tag = "" // --if-match is only for one tree, and is no use for an apply that will be refused
 		}
 		show.PlanWithFiles(c.App.Writer, p.Plan, p.describeUploads(), outputStyle())
 	}
 	return nil
-}
-
-// willBeRefused reports whether a plan says that apply will be refused.
-func willBeRefused(p apitype.Plan) bool {
-	return p.Refusal != "" || olderNodeNotesRefusal(p)
-}
-
-// olderNodeNotesRefusal reads a plan of version 0.2, which announces a refusal only in a note.
-func olderNodeNotesRefusal(p apitype.Plan) bool {
-	return len(p.Notes) > 0 && strings.HasPrefix(p.Notes[0], "an apply will be ")
 }
 
 func applyCommand() *cli.Command {
@@ -187,9 +177,6 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	fmt.Fprintln(c.App.Writer, r.formatAnswer(done, parseTrees(applied), repeatedPauses))
 	printApplyEffects(c.App.Writer, plans)
 	warnAboutOutsideTraffic(c.Context, c.App.ErrWriter, cl, applied)
-	if message != "" && len(names) == 1 && done.Revision == 0 {
-		fmt.Fprintln(c.App.ErrWriter, "warning: the message was not stored, because the leader runs an older version")
-	}
 	if r.afterSubmit != nil {
 		if err := r.afterSubmit(); err != nil {
 			return err
@@ -204,9 +191,6 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 
 // formatAnswer returns the answer to the apply of files, without the advice that earlier deploys have given.
 func (r applyRequest) formatAnswer(done apitype.Done, files []tree.Spec, repeatedPauses []applynote.Note) string {
-	if r.isCompose && len(done.CodedNotes) == 0 {
-		return composedeploy.RewriteAdviceOfOlderNode(done.Message)
-	}
 	return applynote.EditMessage(done.Message, done.CodedNotes, func(n applynote.Note) string {
 		switch {
 		case slices.Contains(repeatedPauses, n), n.Code == applynote.NoBackup && r.deployed.repeatsBackupAdvice(files):

@@ -29,7 +29,7 @@ func drainCommand() *cli.Command {
 			"   a volume that cannot move, and exits with code 1. Even --force does not stop a child with volumes.",
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "force", Usage: "move all children at once, and stop those that fit on no other node", DisableDefaultText: true},
-			moveTimeoutFlag(), hiddenDeadlineFlag(),
+			moveTimeoutFlag(),
 		},
 		Action: withClient(drainNode),
 	}
@@ -47,17 +47,14 @@ func undrainCommand() *cli.Command {
 // drainNode drains a node, and waits until the node is empty and its children are ready elsewhere.
 func drainNode(c *cli.Context, cl *client.Client) error {
 	name := c.Args().First()
-	timeout, err := moveTimeout(c)
-	if err != nil {
-		return err
-	}
+	timeout := c.Duration("timeout")
 	st, err := cl.Status(c.Context)
-	send := cl.Drain
-	if err == nil && c.Bool("force") {
-		send, err = cl.ForceDrain, requireLevel2(st, "drain --force")
-	}
 	if err != nil {
 		return err
+	}
+	send := cl.Drain
+	if c.Bool("force") {
+		send = cl.ForceDrain
 	}
 	e, err := previewEvacuation(c, cl, st, name, func(ch apitype.Leaving) bool { return !c.Bool("force") || ch.HasVolumes })
 	if err != nil {
@@ -142,7 +139,7 @@ func previewEvacuation(c *cli.Context, cl *client.Client, st apitype.Status, nam
 func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string) ([]apitype.Leaving, error) {
 	all, err := cl.Leaving(ctx, nameOrID)
 	if isNotFound(err) {
-		return nil, nil // either the leader is too old for this request, or the node does not exist and the change will be refused
+		return nil, nil // the node does not exist, so the change will be refused
 	}
 	return all, err
 }
@@ -267,7 +264,7 @@ func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error
 	}
 	volumesLeave := len(d.volumes.leaving()) > 0
 	s.isEmpty = children == 0 && len(s.remaining) == 0 && !volumesLeave
-	if s.isEmpty || st.Cluster.Level < 2 {
+	if s.isEmpty {
 		return s, nil
 	}
 	leaving, err := fetchLeaving(ctx, d.cl, d.node)

@@ -64,7 +64,7 @@ func showEvents(c *cli.Context, cl *client.Client) error {
 }
 
 // eventsStartFromFlags returns the log position after which events are read, and the time before which
-// they are skipped. A bare number in --since is a log position, as in versions 0.1 and 0.2.
+// they are skipped.
 func eventsStartFromFlags(c *cli.Context, cl *client.Client) (position string, notBefore time.Time, err error) {
 	since, index := c.String("since"), c.String("after-index")
 	switch {
@@ -75,7 +75,7 @@ func eventsStartFromFlags(c *cli.Context, cl *client.Client) (position string, n
 	case since == "":
 		return index, notBefore, nil
 	case isLogPosition(since):
-		return since, notBefore, nil
+		return "", notBefore, usagef("cannot use --since %s: write a time, such as 10m; for a log index, use --after-index", since)
 	}
 	if notBefore, err = parseSince(since, time.Now()); err != nil {
 		return "", notBefore, err

@@ -43,24 +43,12 @@ func joinCommand(a *app) *cli.Command {
 		Flags: append(settingsFlags(),
 			&cli.StringFlag{Name: "token", Usage: "join `TOKEN`, which \"selfware-node token\" prints on a node of the cluster [$SELFWARE_TOKEN]"},
 			tokenFileFlag("read the join token from `FILE`; if the file is missing or empty, wait for it until the timeout; a member ignores the token of another cluster, except with --no-run"),
-			&cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait up to this `DURATION` for the token file, and as long again for a node at ADDR"},
-			&cli.DurationFlag{Name: "wait", Value: time.Minute, Hidden: true}),
+			&cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait up to this `DURATION` for the token file, and as long again for a node at ADDR"}),
 		Action: a.joinNode,
 	}
 }
 
-// joinTimeout returns the value of --timeout, or of its old name --wait.
-func joinTimeout(c *cli.Context) time.Duration {
-	if c.IsSet("wait") {
-		return c.Duration("wait")
-	}
-	return c.Duration("timeout")
-}
-
 func (a *app) joinNode(c *cli.Context) error {
-	if c.IsSet("timeout") && c.IsSet("wait") {
-		return usagef("cannot use --timeout and --wait together: --wait is the old name of --timeout")
-	}
 	dir, o, err := parseNodeFlags(c)
 	if err != nil {
 		return err
@@ -118,7 +106,7 @@ func joinAsMember(c *cli.Context, dir, token string, o node.Options) (node.Setti
 func checkCanJoin(c *cli.Context, dir, token string, o *node.Options) (string, error) {
 	addr := c.Args().First()
 	say := func(line string) { fmt.Fprintln(c.App.ErrWriter, line) }
-	token, err := knock.Knock(c.Context, addr, token, joinTimeout(c), say)
+	token, err := knock.Knock(c.Context, addr, token, c.Duration("timeout"), say)
 	if err != nil {
 		return "", err
 	}
@@ -132,7 +120,7 @@ func checkCanJoin(c *cli.Context, dir, token string, o *node.Options) (string, e
 	}
 	defer progress.Begin(c.Context, "the cluster to connect back to "+own).End()
 	who := knock.Newcomer{Name: s.Name, Bind: s.Bind, Address: own}
-	profile, err := knock.Meet(c.Context, who, addr, token, min(joinTimeout(c), leaderContactTimeout), say)
+	profile, err := knock.Meet(c.Context, who, addr, token, min(c.Duration("timeout"), leaderContactTimeout), say)
 	canMix := profiles.Base(gossip.Profile(o.Profile)) == profiles.Base(gossip.Profile(profile))
 	if o.Profile != "" && profile != "" && !canMix && err == nil {
 		err = fmt.Errorf("cannot join with --profile %s: the cluster uses the profile %s, and all nodes must use the same profile", o.Profile, profile)
@@ -148,7 +136,7 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 	if err != nil {
 		return node.Settings{}, fmt.Errorf("cannot join: %w", err)
 	}
-	patience, cancel := context.WithTimeout(c.Context, joinTimeout(c))
+	patience, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
 	defer cancel()
 	defer progress.Begin(patience, "the API of a node at "+c.Args().First()).End()
 	return node.JoinAsWorker(dir, c.Args().First(), token.Cluster, o, func(addr, name string, public []byte) (got apitype.Enrolled, err error) {
@@ -169,7 +157,7 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 			case errors.As(err, &refused) && refused.Status < http.StatusInternalServerError:
 				return got, fmt.Errorf("cannot join through %s: %s", addr, refused.Detail)
 			case first && patience.Err() == nil:
-				fmt.Fprintf(c.App.ErrWriter, "waiting up to %v for the API of a node at %s\n", joinTimeout(c), addr)
+				fmt.Fprintf(c.App.ErrWriter, "waiting up to %v for the API of a node at %s\n", c.Duration("timeout"), addr)
 			}
 			if !wait.Sleep(patience, time.Second/2) {
 				return got, fmt.Errorf("cannot join: %w; a worker node joins through the API port of another node", err)
@@ -189,7 +177,7 @@ func readJoinToken(c *cli.Context, dir string, isNewDir bool) (string, error) {
 	case token != "" && file != "":
 		return "", usagef("cannot use --token and --token-file together")
 	case file != "":
-		patience := joinTimeout(c)
+		patience := c.Duration("timeout")
 		if !isNewDir {
 			patience = 0
 		}

@@ -33,7 +33,7 @@ func loginCommand() *cli.Command {
 			"   latest, or the login that --cluster names. To switch back to an earlier login, run `login CLUSTER` with\n" +
 			"   the name or id of its cluster.",
 		Flags: []cli.Flag{
-			tokenFileFlag("read the login token from `FILE`"), &cli.StringFlag{Name: "word-file", Hidden: true},
+			tokenFileFlag("read the login token from `FILE`"),
 			&cli.StringSliceFlag{Name: "via", Usage: "reach the cluster through any SSH account on this node's `HOST`; can be repeated"},
 		},
 		Action: runLogin,
@@ -79,10 +79,8 @@ func runLogin(c *cli.Context) error {
 func checkLoginArgs(c *cli.Context) (machines []logins.Machine, err error) {
 	words, destinations := c.Args().Slice(), c.StringSlice("via")
 	allSSH := len(words) > 0 && !slices.ContainsFunc(words, func(word string) bool { return !isSSHDestination(word) })
-	hasFile := c.String("token-file")+c.String("word-file") != ""
+	hasFile := c.String("token-file") != ""
 	switch {
-	case c.IsSet("token-file") && c.IsSet("word-file"):
-		return nil, usagef("cannot use --token-file and --word-file together: --word-file is the old name of --token-file")
 	case allSSH && (hasFile || len(destinations) > 0):
 		return nil, usagef("cannot use ssh://HOST with --via or --token-file; to use a login token through SSH, give only --via HOST")
 	case allSSH:
@@ -124,7 +122,7 @@ func logInThrough(c *cli.Context, machines []logins.Machine, logIn func([]logins
 // obtainLogin logs in as root on one of the machines, or with a token.
 func obtainLogin(c *cli.Context, machines []logins.Machine) (*logins.Login, error) {
 	text := c.Args().First()
-	switch file := cmp.Or(c.String("token-file"), c.String("word-file")); {
+	switch file := c.String("token-file"); {
 	case isSSHDestination(text):
 		return logInThrough(c, machines, func(working []logins.Machine) (*logins.Login, error) { return logins.Create(c.Context, working) })
 	case file != "":

@@ -38,6 +38,9 @@ const (
 // maxLogLines is the largest value of -n. The API has the same limit.
 const maxLogLines = 100_000
 
+// defaultLogTail is how many lines of each stream are printed without -n.
+const defaultLogTail = 100
+
 func logsCommand() *cli.Command {
 	return &cli.Command{
 		Name: "logs", Usage: "print the output of programs, from any node of the cluster", ArgsUsage: "PATH...",
@@ -47,7 +50,6 @@ func logsCommand() *cli.Command {
 		Flags: []cli.Flag{
 			followFlag("print new lines as they are written"),
 			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "print the last `N` lines of each child", DefaultText: "100 lines each of stdout and stderr"},
-			&cli.IntFlag{Name: "tail", Value: 100, Usage: "print this many `LINES` each of stdout and stderr", Hidden: true},
 			&cli.StringFlag{Name: "since", Usage: "print only lines since this `TIME`, such as 10m, 2d, 15:04 or 2026-11-04T03:00:00Z"},
 			&cli.IntFlag{Name: "run", Usage: "print only run `N`: 1 is the first, --run=-1 the last, --run=-2 the one before. Runs are counted per node, except for jobs", DefaultText: "all"},
 			&cli.StringFlag{Name: "grep", Usage: "print only lines that match this regular expression (`REGEXP`)"},
@@ -64,27 +66,23 @@ func logsCommand() *cli.Command {
 // logOptionsFromFlags validates the flags of the logs command and converts them.
 func logOptionsFromFlags(c *cli.Context) (opt client.LogOptions, err error) {
 	opt = client.LogOptions{
-		Follow: c.Bool("follow"), Tail: c.Int("tail"), Last: c.Int("lines"), Stream: c.String("stream"), Node: c.String("node"),
+		Follow: c.Bool("follow"), Tail: defaultLogTail, Last: c.Int("lines"), Stream: c.String("stream"), Node: c.String("node"),
 		Run: c.Int("run"), Grep: c.String("grep"), Details: true,
 	}
 	switch {
 	case opt.Stream != "stdout" && opt.Stream != "stderr" && opt.Stream != "both":
 		return opt, usagef("cannot use --stream %q: write stdout, stderr or both", opt.Stream)
-	case opt.Tail < 0:
-		return opt, usagef("cannot use --tail %d: the number of lines must be at least 0", opt.Tail)
 	case opt.Last < 0 || opt.Last > maxLogLines:
 		return opt, usagef("cannot use -n %d: the number of lines must be from 0 to %d", opt.Last, maxLogLines)
-	case c.IsSet("lines") && c.IsSet("tail"):
-		return opt, usagef("cannot use both -n and --tail: -n counts the lines of a child, and --tail counts the lines of each stream")
 	case c.IsSet("run") && opt.Run == 0:
 		return opt, usagef("cannot use --run 0: 1 is the first run, and --run=-1 the last")
-	case opt.Tail == 0 || c.IsSet("lines") && opt.Last == 0:
+	case c.IsSet("lines") && opt.Last == 0:
 		opt.Tail = -1 // no lines; 0 would mean the default
 	}
 	if _, err := regexp.Compile(opt.Grep); err != nil {
 		return opt, usagef("cannot use --grep %q: %v; to search for this exact text, write '%s'", opt.Grep, err, regexp.QuoteMeta(opt.Grep))
 	}
-	opt.All = !c.IsSet("lines") && !c.IsSet("tail") && (c.IsSet("since") || c.IsSet("run") || c.IsSet("grep"))
+	opt.All = !c.IsSet("lines") && (c.IsSet("since") || c.IsSet("run") || c.IsSet("grep"))
 	if c.IsSet("since") {
 		opt.Since, err = parseSince(c.String("since"), time.Now())
 	}

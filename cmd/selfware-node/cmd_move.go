@@ -22,7 +22,7 @@ func moveCommand() *cli.Command {
 			"   Volumes are copied while the child still runs, and it stops only for the last pass. To cancel such a\n" +
 			"   move, run the command again with --to and the node where the volumes are. Other files that the program\n" +
 			"   has written stay on the old node. Children that share volumes move together.",
-		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), moveTimeoutFlag(), hiddenDeadlineFlag()},
+		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), moveTimeoutFlag()},
 		Action: withClient(moveChildren),
 	}
 }
@@ -31,29 +31,10 @@ func moveTimeoutFlag() cli.Flag {
 	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait at most this `DURATION` for the children to move; 0 returns at once. The default does not count the time for copying volumes"}
 }
 
-// hiddenDeadlineFlag is the name that --timeout has in versions 0.1 and 0.2.
-func hiddenDeadlineFlag() cli.Flag {
-	return &cli.DurationFlag{Name: "deadline", Value: time.Minute, Usage: "another name for --timeout `DURATION`", Hidden: true}
-}
-
-// moveTimeout returns how long move or drain waits.
-func moveTimeout(c *cli.Context) (time.Duration, error) {
-	switch {
-	case c.IsSet("deadline") && c.IsSet("timeout"):
-		return 0, usagef("cannot use both --timeout and --deadline: they mean the same")
-	case c.IsSet("deadline"):
-		return c.Duration("deadline"), nil
-	}
-	return c.Duration("timeout"), nil
-}
-
 // moveChildren moves children and waits until they are ready where they should.
 func moveChildren(c *cli.Context, cl *client.Client) error {
 	path := c.Args().First()
-	timeout, err := moveTimeout(c)
-	if err != nil {
-		return err
-	}
+	timeout := c.Duration("timeout")
 	look := func(ctx context.Context) ([]apitype.TreeStatus, error) {
 		t, err := cl.Tree(ctx, tree.TreeName(path))
 		return []apitype.TreeStatus{t}, err

@@ -179,7 +179,7 @@ func canRestoreInOneStep(c *cli.Context, cl *client.Client, request apitype.Rest
 		return false, nil
 	}
 	now, err := cl.Status(c.Context)
-	return now.Cluster.ID != saved.ClusterID && now.Cluster.Level >= 2, err
+	return now.Cluster.ID != saved.ClusterID, err
 }
 
 // formatRestorePrompt returns the question that confirms a restore. It says which trees the restore

@@ -33,9 +33,6 @@ func rebalanceCommand() *cli.Command {
 
 func rebalance(c *cli.Context, cl *client.Client) error {
 	st, err := cl.Status(c.Context)
-	if err == nil {
-		err = requireLevel2(st, "rebalance")
-	}
 	if err != nil {
 		return err
 	}
@@ -61,13 +58,4 @@ func rebalance(c *cli.Context, cl *client.Client) error {
 	}
 	printArrivals(c.App.Writer, arrived)
 	return nil
-}
-
-// requireLevel2 refuses a feature in a cluster whose upgrade is not finished. The command checks that by itself, because
-// a leader of an earlier version would ignore the feature, or answer that the route is unknown.
-func requireLevel2(st apitype.Status, feature string) error {
-	if st.Cluster.Level >= 2 {
-		return nil
-	}
-	return fmt.Errorf("%s needs level 2, and the cluster is at level %d; finish the upgrade of all nodes first, see `selfware-node upgrade --help`", feature, st.Cluster.Level)
 }

@@ -59,18 +59,6 @@ func checkRestartFlags(c *cli.Context) error {
 	return nil
 }
 
-// sendRestart sends a restart with --rolling or --all-at-once. Below level 2, every restart is all at once.
-func sendRestart(ctx context.Context, c *cli.Context, cl *client.Client, path string) (apitype.Done, error) {
-	st, err := cl.Status(ctx)
-	if err == nil && c.Bool("rolling") {
-		err = requireLevel2(st, "a rolling restart")
-	}
-	if err != nil {
-		return apitype.Done{}, err
-	}
-	return cl.Restart(ctx, apitype.Ask{Path: path, Group: c.Bool("group"), Rolling: c.Bool("rolling"), AtOnce: c.Bool("all-at-once") && st.Cluster.Level >= 2})
-}
-
 // restartAndWait restarts the paths, and waits until their workers are ready again.
 func restartAndWait(c *cli.Context, cl *client.Client) error {
 	r := restartingChildren{paths: uniqueArgs(c), before: make(map[string]apitype.ChildStatus)}

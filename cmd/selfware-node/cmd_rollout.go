@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"strconv"
 	"strings"
@@ -73,9 +72,6 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 		done, err = cl.Rollout(c.Context, verb, name)
 	}
 	isRollback := verb == tree.RolloutRevert
-	if isRollback && version == 0 && isRefused(err) {
-		return explainRefusedRevert(c.Context, cl, name, err)
-	}
 	if err != nil {
 		return err
 	}
@@ -87,29 +83,6 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 		index: done.Index, stableFor: stable, revisions: awaitedRevisions{name: done.Revision},
 		isRollback: isRollback && version == 0, revision: done.Revision,
 	}, name)
-}
-
-// explainRefusedRevert says how to go back after a finished update in a cluster below level 2, which needs
-// --to for that. Otherwise it returns refusal.
-func explainRefusedRevert(ctx context.Context, cl *client.Client, name string, refusal error) error {
-	st, err := cl.Status(ctx)
-	if err != nil || st.Cluster.Level >= 2 {
-		return refusal
-	}
-	t, err := cl.Tree(ctx, name)
-	if err != nil || t.Rollout != nil {
-		return refusal
-	}
-	versions, err := cl.Versions(ctx, name)
-	switch {
-	case err != nil:
-		return refusal
-	case len(versions) < 2:
-		return fmt.Errorf("cannot roll back %s: no update is in progress, and the cluster has no earlier revision of the tree", name)
-	}
-	revert := cmdline.FormatWithFlags("rollout revert", []string{name}, "--to="+strconv.Itoa(versions[1].Number))
-	return fmt.Errorf("the last update of %s has finished, so you must name the revision to go back to\n`%s` goes back to the previous revision\n`%s` lists all revisions",
-		name, revert, cmdline.Format("rollout history", name))
 }
 
 func showTreeHistory(c *cli.Context, cl *client.Client) error {

@@ -86,9 +86,6 @@ func cancelBackup(c *cli.Context, cl *client.Client, request apitype.RunJob) err
 		return usagef("--cancel starts no run, so it takes only the path of a backup")
 	}
 	done, err := cl.CancelBackup(c.Context, request.Path)
-	if p, is := errors.AsType[*apitype.Problem](err); is && (p.Status == http.StatusMethodNotAllowed || p.Status == http.StatusNotFound) {
-		return errors.New("the cluster is too old to cancel a backup; upgrade all nodes first")
-	}
 	if err == nil {
 		fmt.Fprintln(c.App.Writer, done.Message)
 	}

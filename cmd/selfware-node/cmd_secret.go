@@ -68,12 +68,7 @@ func setSecrets(c *cli.Context, cl *client.Client) error {
 	ctx, cancel := context.WithTimeout(c.Context, previewTimeout)
 	defer cancel()
 	workers, unknown := fetchWorkersOfSecrets(ctx, cl, names) // before the children begin to restart
-	var done apitype.Done
-	if len(names) == 1 { // nodes of version 0.2 have only this route
-		done, err = cl.SetSecret(c.Context, names[0], values[names[0]])
-	} else {
-		done, err = cl.SetSecrets(c.Context, values)
-	}
+	done, err := cl.SetSecrets(c.Context, values)
 	if err != nil {
 		return err
 	}

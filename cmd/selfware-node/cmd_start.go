@@ -80,7 +80,7 @@ func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) 
 			continue
 		}
 		_, err := cl.DryRun(c.Context, view.Action{Operation: verb, Target: path, Group: c.Bool("group")})
-		if isRefused(err) { // other errors only mean that there is no dry run, as on a node of version 0.1
+		if isRefused(err) { // other errors only mean that there is no dry run
 			return err
 		}
 	}
@@ -91,7 +91,7 @@ func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) 
 // operation also covers the path's siblings.
 func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path string) (apitype.Done, error) {
 	if c.Bool("rolling") || c.Bool("all-at-once") {
-		return sendRestart(ctx, c, cl, path)
+		return cl.Restart(ctx, apitype.Ask{Path: path, Group: c.Bool("group"), Rolling: c.Bool("rolling"), AtOnce: c.Bool("all-at-once")})
 	}
 	if c.Bool("group") {
 		return cl.VerbGroup(ctx, verb, path, c.String("to"))

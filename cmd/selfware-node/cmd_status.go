@@ -2,11 +2,9 @@ package main
 
 import (
 	"context"
-	"errors"
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/view"
@@ -55,7 +53,7 @@ func showStatus(c *cli.Context, cl *client.Client, path string) error {
 		return printJSON(c, st)
 	}
 	o, err := fetchProblems(c.Context, cl)
-	if err != nil && !errors.Is(err, errNoProblemList) {
+	if err != nil {
 		o.Sentence = "The list of problems is not available: " + err.Error()
 	}
 	show.Doubt(st.Nodes, st.Trees)
@@ -63,19 +61,13 @@ func showStatus(c *cli.Context, cl *client.Client, path string) error {
 	return nil
 }
 
-var errNoProblemList = errors.New("this node is too old to list problems: upgrade it, or ask another node")
-
-// fetchProblems asks the leader for the list of problems. If no leader answers soon, or the leader is
-// too old, it asks the node itself.
+// fetchProblems asks the leader for the list of problems. If no leader answers soon, it asks the node itself.
 func fetchProblems(ctx context.Context, cl *client.Client) (view.Overview, error) {
 	soon, cancel := context.WithTimeout(ctx, leaderPatience)
 	defer cancel()
 	o, err := cl.Problems(soon)
 	if err != nil {
 		o, err = cl.Stale().Problems(ctx)
-	}
-	if p := (*apitype.Problem)(nil); errors.As(err, &p) && p.Code == apitype.CodeNotFound {
-		err = errNoProblemList
 	}
 	return o, err
 }

@@ -202,7 +202,7 @@ func awaitCertificates(c *cli.Context, cl *client.Client, trees []string, deploy
 	var own []apitype.URL
 	for ctx.Err() == nil {
 		all, err := cl.URLs(ctx)
-		if err != nil { // for example from a node of an earlier version
+		if err != nil {
 			break
 		}
 		own = slices.DeleteFunc(all.URLs, func(u apitype.URL) bool { return !slices.Contains(trees, tree.TreeName(u.Path)) })

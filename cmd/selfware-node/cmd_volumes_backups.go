@@ -17,7 +17,6 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
@@ -81,11 +80,7 @@ func listBackups(c *cli.Context, cl *client.Client) (err error) {
 
 func fetchBackups(ctx context.Context, cl *client.Client, volume string, copiesOnly bool) (apitype.Backups, error) {
 	defer progress.Begin(ctx, "the list of backups").End()
-	list, err := cl.Backups(ctx, volume, copiesOnly)
-	if isNotFound(err) {
-		err = errors.New("the leader is too old for backups of volumes; upgrade all nodes first")
-	}
-	return list, err
+	return cl.Backups(ctx, volume, copiesOnly)
 }
 
 func repositoryError(list apitype.Backups) (err error) {
@@ -233,17 +228,12 @@ func restoreVolume(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	options := client.RestoreOptions{Into: c.String("into")}
-	switch preview, err := cl.PreviewRestore(c.Context, backup.Name, options); {
-	case oldnode.LacksRoute(err) && options.Into == "":
-		show.RestorePlan(c.App.Writer, backup, all, volumes, outputStyle())
-	case oldnode.LacksRoute(err):
-		return errors.New("a node is too old for --into; upgrade all nodes first")
-	case err != nil:
+	preview, err := cl.PreviewRestore(c.Context, backup.Name, options)
+	if err != nil {
 		return err
-	default:
-		show.RestorePreview(c.App.Writer, backup, preview, all, volumes, outputStyle())
-		warnOfLostHomes(c, cl, preview.Volumes...)
 	}
+	show.RestorePreview(c.App.Writer, backup, preview, all, volumes, outputStyle())
+	warnOfLostHomes(c, cl, preview.Volumes...)
 	return confirmAndRestore(c, cl, "Restore it?", backup, options)
 }
 

@@ -3,13 +3,13 @@ package main
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 func TestChoiceOfABackup(t *testing.T) {
@@ -64,7 +64,8 @@ func TestRestoreWarnsOfAHealthyFailover(t *testing.T) {
 	}{{"ready", "n1", true}, {"faulty", "n1", false}, {"ready", "", false}} {
 		var out strings.Builder
 		v := apitype.Volume{Name: "shop/data", Node: "n2", Status: test.status, Mirror: &apitype.VolumeMirror{FailedOverFrom: test.from}}
-		show.RestorePlan(&out, apitype.Backup{Volume: v.Name}, nil, []apitype.Volume{v}, outputStyle())
+		preview := apitype.RestorePreview{Volumes: []string{v.Name}, Sources: []string{v.Name}}
+		show.RestorePreview(&out, apitype.Backup{Volume: v.Name}, preview, nil, []apitype.Volume{v}, outputStyle())
 		if strings.Contains(out.String(), "has failed over") != test.warns {
 			t.Errorf("%+v prints:\n%s", test, &out)
 		}
@@ -74,10 +75,9 @@ func TestRestoreWarnsOfAHealthyFailover(t *testing.T) {
 func TestRepairWarnsWithoutASavedImage(t *testing.T) {
 	for refusal, want := range map[string]string{
 		"": "",
-		`{"code": "refused", "detail": "there is no room"}`:                                          "there is no room",
-		`{"code": "bad_request", "detail": "x", "errors": [{"message": "unknown query parameter"}]}`: "too old",
+		`{"code": "refused", "detail": "there is no room"}`: "there is no room",
 	} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		server := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 			switch {
 			case r.Method == http.MethodGet:
 				fmt.Fprint(w, `[{"name": "shop/data", "status": "faulty", "mirror": {}}]`)
@@ -88,7 +88,7 @@ func TestRepairWarnsWithoutASavedImage(t *testing.T) {
 			default:
 				fmt.Fprint(w, `{"message": "Checked"}`)
 			}
-		}))
+		})
 		r := runBinary(t, ".", "", "volumes", "repair", "shop/data", "--api", server.URL)
 		server.Close()
 		if r.code != 0 || !strings.Contains(r.out, "Checked") || !strings.Contains(r.err, want) || strings.Contains(r.err, "warning") != (want != "") {

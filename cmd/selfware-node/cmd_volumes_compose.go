@@ -71,7 +71,6 @@ func readComposePlan(c *cli.Context, cl *client.Client, treeName, file string) (
 			NameInDocker:   plan.Project,
 			FetchRunning:   func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) },
 			FetchIsProject: func(name string) (bool, error) { return fetchIsProject(c.Context, cl, name) },
-			FetchLevel:     func() (int, error) { return fetchClusterLevel(c.Context, cl) },
 		})
 		if err != nil {
 			return nil, err

@@ -47,7 +47,7 @@ func promoteVolume(c *cli.Context, cl *client.Client) error {
 	if !c.Bool("lose-writes") {
 		return usagef("the copy on %s may lack confirmed writes; add --lose-writes to use it anyway", node)
 	}
-	if c.Bool("kept") { // a leader of version 0.4 lists no kept copy, and must not promote another copy instead
+	if c.Bool("kept") {
 		isKept := func(v apitype.Volume) bool {
 			return v.Name == name && slices.Contains(v.Mirror.Kept().KeptOn, node)
 		}

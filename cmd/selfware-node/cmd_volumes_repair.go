@@ -13,7 +13,6 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -55,9 +54,6 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 	waiting := progress.Begin(c.Context, "the repair of "+name)
 	done, err := cl.RepairVolume(c.Context, name)
 	waiting.End()
-	if oldnode.LacksRoute(err) {
-		return fmt.Errorf("cannot repair %s: a node is too old for that; upgrade all nodes", name)
-	}
 	if err == nil {
 		fmt.Fprintln(c.App.Writer, show.Clean(done.Message))
 	}
@@ -68,11 +64,8 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 func confirmRepair(c *cli.Context, cl *client.Client, name string) error {
 	err := cl.CheckRepair(c.Context, name)
 	p, isAnswer := errors.AsType[*apitype.Problem](err)
-	switch {
-	case err == nil, c.Context.Err() != nil, isAnswer && p.Code == apitype.CodeForbidden:
+	if err == nil || c.Context.Err() != nil || isAnswer && p.Code == apitype.CodeForbidden {
 		return err
-	case oldnode.LacksQueryParameter(err), oldnode.LacksRoute(err):
-		err = errors.New("a node is too old to say whether there is room to save its image")
 	}
 	const format = "warning: %s may be repaired without a saved image: %s\ne2fsck changes both copies and may drop damaged files, which you then cannot undo.\n"
 	fmt.Fprintf(c.App.ErrWriter, format, name, show.Clean(err.Error()))

@@ -3,13 +3,13 @@ package main
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 // fakeNode answers what completion asks.
@@ -19,7 +19,7 @@ func fakeNode(t *testing.T) (addr string) {
 		Nodes: []apitype.NodeStatus{{Name: "n2"}, {Name: "n1"}},
 		Trees: []apitype.TreeStatus{{Name: "shop", Children: []apitype.ChildStatus{{Path: "shop/store"}, {Path: "shop/web/api"}}}},
 	}
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/v1/status":
 			_ = json.NewEncoder(w).Encode(st)
@@ -28,7 +28,7 @@ func fakeNode(t *testing.T) (addr string) {
 		case "/v1/access":
 			_ = json.NewEncoder(w).Encode(apitype.Grants{Grants: []apitype.GrantStatus{{Name: "ann"}, {Name: "ci"}}})
 		}
-	}))
+	})
 	t.Cleanup(srv.Close)
 	return srv.Listener.Addr().String()
 }

@@ -106,7 +106,6 @@ func (in *composeInput) convertProject(c *cli.Context, cl *client.Client) (*comp
 	if cl != nil {
 		o.FetchRunning = func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) }
 		o.FetchIsProject = func(name string) (bool, error) { return fetchIsProject(c.Context, cl, name) }
-		o.FetchLevel = func() (int, error) { return fetchClusterLevel(c.Context, cl) }
 	}
 	p, err := importer.ConvertProject(in.file, in.data, o)
 	if err != nil {
@@ -137,9 +136,4 @@ func fetchRunningTree(ctx context.Context, cl *client.Client, name string) (tree
 func fetchIsProject(ctx context.Context, cl *client.Client, name string) (bool, error) {
 	status, err := cl.Tree(ctx, name)
 	return status.Compose, err
-}
-
-func fetchClusterLevel(ctx context.Context, cl *client.Client) (int, error) {
-	status, err := cl.Status(ctx)
-	return status.Cluster.Level, err
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -106,7 +105,7 @@ func deleteUnlessGone(c *cli.Context, cl *client.Client, names []string) error {
 // listTreeData returns the data of some trees, in the order of its removal. It asks no repository.
 func listTreeData(ctx context.Context, cl *client.Client, trees []string) (all []treeData, err error) {
 	volumes, err := cl.Volumes(ctx)
-	if err != nil && !oldnode.LacksRoute(err) {
+	if err != nil {
 		return nil, err
 	}
 	for _, v := range volumes {
@@ -121,14 +120,14 @@ func listTreeData(ctx context.Context, cl *client.Client, trees []string) (all [
 	}
 	const copiesOnly = true
 	backups, err := cl.Backups(ctx, "", copiesOnly)
-	if err != nil && !oldnode.LacksRoute(err) {
+	if err != nil {
 		return nil, err
 	}
 	for _, b := range backups.Backups {
 		all = append(all, treeData{kind: "backup", name: b.Name, detail: textutil.JoinClauses("on "+b.Node, b.Fault), volume: b.Volume, remove: cl.RemoveBackup})
 	}
 	secrets, err := cl.Secrets(ctx)
-	if err != nil && !oldnode.LacksRoute(err) {
+	if err != nil {
 		return nil, err
 	}
 	for _, s := range secrets {

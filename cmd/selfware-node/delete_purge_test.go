@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 func TestPurgeAsksAndContinuesAfterAnInterruption(t *testing.T) {
@@ -70,7 +70,7 @@ func TestPurgeRemovesOnlyWhatWasConfirmed(t *testing.T) {
 			"/v1/backups": `{"backups": [{"name": "lab/data@1", "volume": "lab/data"}]}`, "/v1/secrets": "[]",
 		}
 		var reads, removals atomic.Int32
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		server := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 			switch path := r.URL.Path; {
 			case r.Method == http.MethodDelete:
 				fmt.Fprintf(w, `{"index": %d}`, removals.Add(1))
@@ -85,7 +85,7 @@ func TestPurgeRemovesOnlyWhatWasConfirmed(t *testing.T) {
 				w.WriteHeader(http.StatusNotFound)
 				fmt.Fprintf(w, `{"status": 404, "code": %q, "detail": "there is no tree"}`, apitype.CodeNotFound)
 			}
-		}))
+		})
 		r := runBinary(t, ".", "", "delete", "lab", "--purge", "--yes", "--api", server.URL)
 		server.Close()
 		if r.code != test.code || int(removals.Load()) != test.removals || !strings.Contains(r.out+r.err, test.want) || !strings.Contains(r.out, "mirrored on n2") {

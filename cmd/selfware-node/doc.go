@@ -10,8 +10,7 @@
 //   - Exit codes: 0 done; 1 refused, failed or uncertain; 2 wrong command line. Errors go to stderr as
 //     "selfware-node: cannot X: why". If a command may or may not have been carried out, the error says
 //     so.
-//   - Flags work before and after arguments (reorderArgs). No flag is silently ignored. A renamed flag
-//     keeps its old name as a hidden flag.
+//   - Flags work before and after arguments (reorderArgs). No flag is silently ignored.
 //   - On SIGINT or SIGTERM a running node first stops its children and then disconnects from the other
 //     nodes. A second Ctrl-C makes it exit at once, and the kernel kills its children. SIGHUP stops a
 //     node that has a terminal, unless nohup started it; other nodes ignore SIGHUP. See signalHandler.

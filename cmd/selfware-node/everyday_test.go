@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 // expect runs a command, and checks its exit code and that its output matches a regular expression.
@@ -26,17 +26,15 @@ func (l live) expect(t *testing.T, line string, code int, pattern string) {
 
 const twoSleepers = "name: lab\nchildren:\n  - {id: cup, run: sleep 99}\n  - {id: pens, run: sleep 99, replicas: 2}\n"
 
-// TestOldAndNewFlagNames: the old names still work, and the help shows only the new ones.
-func TestOldAndNewFlagNames(t *testing.T) {
+func TestFlagsThatSelectAndLimit(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, map[string]string{"lab.yaml": "name: lab\nchildren: [{id: cup, run: [sh, -c, 'seq 5; exec sleep 99']}]\n"})
 	l.run(t, "apply lab.yaml --wait --stable-for 300ms")
 	l.expect(t, "logs lab/cup -n 2", 0, `^4\n5\n$`)
-	l.expect(t, "logs lab/cup --tail 2", 0, `^4\n5\n$`)
-	all := l.run(t, "events lab --since 0")
+	all := l.run(t, "events lab --after-index 0")
 	for line, want := range map[string]string{
-		"events lab --after-index 0": all, "events lab --since 1h": all, "events lab --since 2000-01-01": all,
-		"events lab --since 0s": "", "events lab --since 999999": "", "events lab --after-index 999999.1": "",
+		"events lab --since 1h": all, "events lab --since 2000-01-01": all,
+		"events lab --since 0s": "", "events lab --after-index 999999.1": "",
 	} {
 		if got := l.run(t, line); got != want || all == "" {
 			t.Errorf("%s prints %q, want %q", line, got, want)
@@ -44,24 +42,17 @@ func TestOldAndNewFlagNames(t *testing.T) {
 	}
 	l.expect(t, "events --since 1h --after-index 3", 2, "cannot use both")
 	l.expect(t, "events --after-index 1h", 2, "write a log index")
-	for _, flag := range []string{"--timeout", "--deadline"} {
-		l.expect(t, "move lab/cup "+flag+" 0", 0, `^move of lab/cup [^\n]*\n$`)
-		l.expect(t, "drain n1 "+flag+" 0", 0, `is draining[^\n]*\n$`)
-		l.run(t, "undrain n1")
-	}
-	l.expect(t, "drain n1 --timeout 1s --deadline 1s", 2, "cannot use both")
-	for command, hidden := range map[string]string{"move": "--deadline", "drain": "--deadline", "logs": "--tail"} {
-		if help := l.run(t, command+" --help"); strings.Contains(help, hidden) {
-			t.Errorf("the help of %s shows %s", command, hidden)
-		}
-	}
+	l.expect(t, "events --since 0", 2, "use --after-index")
+	l.expect(t, "logs lab/cup --tail 2", 2, "logs PATH -n 20")
+	l.expect(t, "move lab/cup --timeout 0", 0, `^move of lab/cup [^\n]*\n$`)
+	l.expect(t, "drain n1 --timeout 0", 0, `is draining[^\n]*\n$`)
 }
 
 // TestEventsSinceTimeInShortenedHistory: --since with a time works when old events are no longer kept.
 func TestEventsSinceTimeInShortenedHistory(t *testing.T) {
 	const oldest, newest = 50, 60
 	now := time.Now()
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		since, err := strconv.Atoi(r.FormValue("since"))
 		if err != nil {
 			since = newest - 1
@@ -75,7 +66,7 @@ func TestEventsSinceTimeInShortenedHistory(t *testing.T) {
 			events = append(events, apitype.Event{Index: uint64(i), At: now.Add(time.Duration(i-newest) * time.Hour), Sentence: fmt.Sprint("event ", i)})
 		}
 		_ = json.NewEncoder(w).Encode(events)
-	}))
+	})
 	defer srv.Close()
 	for since, want := range map[string]int{"150m": 3, "30d": newest - oldest + 1} {
 		if out, _, err := inProcess(t, "events --stale --since "+since, srv); err != nil || strings.Count(out, "event ") != want {
@@ -91,9 +82,9 @@ func writeTestProblem(w http.ResponseWriter, p apitype.Problem) {
 }
 
 func TestLogsOfALostNode(t *testing.T) {
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, _ *http.Request) {
 		writeTestProblem(w, apitype.Problem{Status: http.StatusBadGateway, Code: apitype.CodeUnreachable, Detail: "node n2 is lost"})
-	}))
+	})
 	defer srv.Close()
 	_, _, err := inProcess(t, "logs lab/cup", srv)
 	if want := "node n2 is lost\nlogs are stored only on the node where the program ran: try again"; err == nil || !strings.Contains(err.Error(), want) {

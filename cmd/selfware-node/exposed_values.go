@@ -47,7 +47,7 @@ func adviseReplacingOtherValues(c *cli.Context, cl *client.Client, exposure stri
 		for _, line := range lines {
 			fmt.Fprintln(c.App.Writer, show.Clean(line))
 		}
-		if err != nil && !isNotFound(err) { // an older node lacks the route, and so has no such value
+		if err != nil {
 			fmt.Fprintf(c.App.ErrWriter, "warning: cannot look up %s, which must be changed too: %v\n", source.what, explainError(c, err))
 		}
 	}

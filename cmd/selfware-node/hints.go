@@ -91,6 +91,7 @@ var hints = []hint{
 	{"access rm, access delete, access revoke", "To revoke access, run `selfware-node access remove NAME`."},
 	{"raft list-peers, raft list, raft ls, raft status", "To list the voters and the leader, run `selfware-node raft peers`."},
 	{"logs --previous, logs -p", "To see the output of the run before the latest one, run `selfware-node logs PATH --run=-2`."},
+	{"logs --tail", "To print only the last lines, run `selfware-node logs PATH -n 20`."},
 	{"scale --replicas", "Give the number as an argument: `selfware-node scale PATH SIZE`."},
 	{"man, docs, keys", "`selfware-node schema` describes each key of a tree file. So does the man page selfware-tree(5), which the packages install."},
 	{"get events", "To list recent events, run `selfware-node events`."},

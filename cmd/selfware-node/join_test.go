@@ -22,12 +22,10 @@ func TestJoinLimitsWaitForTokenFile(t *testing.T) {
 		flags, want string
 		code        int
 	}{
-		{"--token-file empty --wait 300ms", "empty is still empty after 300ms", exitFailed},
 		{"--token-file empty --timeout 300ms", "empty is still empty after 300ms", exitFailed},
 		{"--token-file empty --timeout 0", "empty is empty", exitFailed},
 		{"--token-file missing --timeout 300ms", "missing did not appear within 300ms", exitFailed},
 		{"--token-file missing --timeout 0", "missing does not exist", exitFailed},
-		{"--token-file empty --timeout 1s --wait 1s", "cannot use --timeout and --wait together", exitUsage},
 	} {
 		r := runBinary(t, dir, "", strings.Fields("join 127.0.0.1:9 --data d "+test.flags)...)
 		if r.code != test.code || !strings.Contains(r.err, test.want) {

@@ -148,13 +148,13 @@ children:
 	})
 	l.run(t, "apply -f mill.yaml -f bake.yaml --wait")
 	for line, want := range map[string]string{
-		"logs wheel":           "turns\n",
-		"logs shed/cat":        "purrs\n",
-		"logs mill/shed/cat":   "purrs\n",
-		"logs bake":            "bake/cat | sleeps\n", // a full path, though another one ends in it
-		"logs shed --grep urr": "mill/shed/cat  | purrs\n",
-		"logs shed --tail 0":   "",
-		"events --since 0 up":  "",
+		"logs wheel":                "turns\n",
+		"logs shed/cat":             "purrs\n",
+		"logs mill/shed/cat":        "purrs\n",
+		"logs bake":                 "bake/cat | sleeps\n", // a full path, though another one ends in it
+		"logs shed --grep urr":      "mill/shed/cat  | purrs\n",
+		"logs shed -n 0":            "",
+		"events --after-index 0 up": "",
 	} {
 		if out := l.run(t, line); out != want {
 			t.Errorf("%s prints\n%s, want\n%s", line, out, want)

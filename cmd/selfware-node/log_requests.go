@@ -24,7 +24,7 @@ const (
 
 // showRequests prints the requests that nodes have accepted for the URLs at or below a path.
 func showRequests(c *cli.Context, cl *client.Client, opt client.LogOptions) error {
-	if c.NArg() != 1 || slices.ContainsFunc([]string{"run", "stream", "tail"}, c.IsSet) {
+	if c.NArg() != 1 || c.IsSet("run") || c.IsSet("stream") {
 		return usagef("--requests takes one PATH, and cannot be used with --run or --stream")
 	}
 	if opt.Last > maxRequestLines {

@@ -14,7 +14,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 )
 
 // This file reads what children wrote on nodes where they ran earlier. The command asks each node by name,
@@ -195,9 +194,6 @@ func (e *earlierLogs) listLogs(ctx context.Context, parent, node string) []strin
 	defer cancel()
 	paths, err := e.cl.LogNames(ctx, parent, node)
 	reason, _, _ := strings.Cut(fmt.Sprint(err), "\n")
-	if oldnode.LacksRoute(err) {
-		reason = "that needs version 0.6"
-	}
 	if err != nil && e.allNodes {
 		e.mu.Lock()
 		defer e.mu.Unlock()

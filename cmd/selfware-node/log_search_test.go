@@ -3,12 +3,12 @@ package main
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -38,7 +38,7 @@ func serveScatteredLog(w http.ResponseWriter, r *http.Request) {
 
 func TestLogsSearchAllNodes(t *testing.T) {
 	t.Parallel()
-	srv := httptest.NewServer(http.HandlerFunc(serveScatteredLog))
+	srv := fakeapi.NewServer(serveScatteredLog)
 	defer srv.Close()
 	for _, c := range []struct{ args, out, warning string }{
 		{"mill/a --since 1h", "1\n2\n3\n4\n", "could not ask node n3: it is unreachable"},

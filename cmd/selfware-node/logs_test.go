@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -23,14 +23,14 @@ func TestFollowedLogsAreBounded(t *testing.T) {
 	for i := range maxFollowedLogs + 1 {
 		many.Children = append(many.Children, apitype.ChildStatus{Path: fmt.Sprint("mill/c", i)})
 	}
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/v1/trees" {
 			_ = json.NewEncoder(w).Encode([]apitype.TreeStatus{many})
 			return
 		}
 		w.WriteHeader(http.StatusBadRequest)
 		_ = json.NewEncoder(w).Encode(apitype.Problem{Status: http.StatusBadRequest, Code: apitype.CodeBadRequest, Detail: "it is a supervisor"})
-	}))
+	})
 	defer srv.Close()
 	r := runBinary(t, t.TempDir(), "", "logs", "-f", "mill", "--api", srv.Listener.Addr().String())
 	if want := "cannot follow the logs of 101 children at once, the limit is 100: name only a part of mill"; r.code != 1 || !strings.Contains(r.err, want) {
@@ -72,7 +72,6 @@ func TestLogsOfRealPrograms(t *testing.T) {
 		"logs wheel":                      "oiled\ncreaks 0\nturns\noiled\ncreaks 1\nturns\n",
 		"logs wheel -n 2":                 "creaks 1\nturns\n",
 		"logs wheel -n 0":                 "",
-		"logs wheel --tail 1":             "oiled\ncreaks 1\nturns\n",
 		"logs wheel --run 1 --timestamps": first,
 		"logs wheel --run=-1 --grep ^cr":  "creaks 1\n",
 		"logs wheel --since 0s":           "",
@@ -92,7 +91,7 @@ func TestLogsOfRealPrograms(t *testing.T) {
 	}
 	for line, want := range map[string]string{
 		"far": "goes to /", "wheel --run 3": "no logs of run 3", "mill --run 3": "no logs of run 3", "wheel dog": `"dog": there is no such child`,
-		"wheel --run 0": "1 is the first", "wheel --grep [": `write '\['`, "wheel --since then": "such as 10m", "wheel -n 1 --tail 1": "both",
+		"wheel --run 0": "1 is the first", "wheel --grep [": `write '\['`, "wheel --since then": "such as 10m",
 	} {
 		if r := runBinary(t, l.dir, "", strings.Fields("logs --data "+l.data+" "+line)...); r.out != "" || !strings.Contains(r.err, want) {
 			t.Errorf("logs %s: %+v, want %q", line, r, want)

@@ -81,7 +81,7 @@ func (a *awaitedChildren) fetchLostRuns(ctx context.Context, children []apitype.
 }
 
 // isAboutCurrentLoss reports whether a decision is about a run that was on the lost node n. A node that has come back in between
-// has ended the runs of its earlier losses. Nodes of version 0.7 do not send LostAt, so all losses count there.
+// has ended the runs of its earlier losses.
 func isAboutCurrentLoss(d tree.Decision, n apitype.NodeStatus) bool {
 	return d.Cause.Kind == tree.CauseNodeLost && d.Cause.Path == n.Name && d.Node == n.Name && d.Time >= n.LostAt
 }

@@ -40,19 +40,10 @@ type volumeFollower struct {
 	commands       commandWatch
 }
 
-// fetchVolumes lists the volumes. A leader that is too old to know of volumes has none.
-func fetchVolumes(ctx context.Context, cl volumeClient) ([]apitype.Volume, error) {
-	all, err := cl.Volumes(ctx)
-	if isNotFound(err) {
-		return nil, nil
-	}
-	return all, err
-}
-
 // newVolumeFollower returns a follower for the volumes for which include returns true. Call it before the move begins.
 func newVolumeFollower(c *cli.Context, cl volumeClient, include func(apitype.Volume) bool) (volumeFollower, error) {
 	f := volumeFollower{cl: cl, out: c.App.Writer, warnings: c.App.ErrWriter, before: make(map[string]apitype.Volume), printed: make(map[string]bool)}
-	all, err := fetchVolumes(c.Context, cl)
+	all, err := cl.Volumes(c.Context)
 	for _, v := range all {
 		if include(v) {
 			f.before[v.Name] = v
@@ -64,7 +55,7 @@ func newVolumeFollower(c *cli.Context, cl volumeClient, include func(apitype.Vol
 // withTimeout returns the context for waiting. The default timeout begins again whenever data is being copied, because
 // a large volume can take any time, and the leader ends a copy that fails.
 func (f *volumeFollower) withTimeout(c *cli.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
-	if c.IsSet("timeout") || c.IsSet("deadline") {
+	if c.IsSet("timeout") {
 		return context.WithTimeout(c.Context, timeout)
 	}
 	ctx, cancel := context.WithCancelCause(c.Context)
@@ -254,13 +245,8 @@ func (f *volumeFollower) unfinishedError(ctx context.Context) (err error) {
 // cannotLeave reports whether a volume stays on its drained node. A failure from before the command does not count,
 // because the drain tries again.
 func (f *volumeFollower) cannotLeave(v apitype.Volume) bool {
-	awaitsRetry := (v.AwaitsRetry || olderNodeAwaitsRetry(v)) && !f.hasFailedAgain(v)
+	awaitsRetry := v.AwaitsRetry && !f.hasFailedAgain(v)
 	return v.Status == "unavailable" || v.Stays != "" && !awaitsRetry
-}
-
-// olderNodeAwaitsRetry reads the answer of a node that does not send AwaitsRetry.
-func olderNodeAwaitsRetry(v apitype.Volume) bool {
-	return v.Failure != nil && v.Stays == "its last move failed: "+v.Failure.Why
 }
 
 // leaving returns the volumes that a drain is moving or is about to move.

@@ -61,7 +61,6 @@ func TestMoveAndDrainFollowAVolume(t *testing.T) {
 		{"a move fails", false, volumeHistory{home, moving, failed}, nil, "the volume a/data stays on n1: no space"},
 		{"a move is cancelled", false, volumeHistory{home, moving, home}, nil, "the move was cancelled"},
 		{"a drain waits for a retry", true, volumeHistory{reworded, reworded, moving, moved}, []string{"is on n2\nn1 is drained"}, ""},
-		{"an older node waits for a retry", true, volumeHistory{failed, failed, moving, moved}, []string{"is on n2\nn1 is drained"}, ""},
 		{"a drain fails", true, volumeHistory{failed, moving, failedAgain}, nil, "still has these volumes:\na/data: its last move failed: n2 is not running"},
 		{"a drain times out", true, volumeHistory{home}, nil, "the volume a/data is still on n1"},
 		{"a command holds up a drain", true, volumeHistory{busy}, nil, "it waits for `exec --new`: exit it"},

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 // leaderless is the API of the only one of three nodes that is left: it has an old state for those
@@ -46,7 +48,7 @@ func leaderless(w http.ResponseWriter, r *http.Request) {
 // TestLooksWithoutALeader: commands that only look show the last known state, say so, and fail.
 // Programs, which read JSON, get it only if they ask for it.
 func TestLooksWithoutALeader(t *testing.T) {
-	srv := httptest.NewServer(http.HandlerFunc(leaderless))
+	srv := fakeapi.NewServer(leaderless)
 	defer srv.Close()
 	for _, test := range []struct{ call, out, err string }{
 		{"status", "shop/web  unknown  n2", "2 of its 3 voters do not answer (n2, n3)"},
@@ -81,7 +83,7 @@ func TestLooksWithoutALeader(t *testing.T) {
 }
 
 func TestLogsWithoutALeader(t *testing.T) {
-	srv := httptest.NewServer(http.HandlerFunc(leaderless))
+	srv := fakeapi.NewServer(leaderless)
 	defer srv.Close()
 	for call, fails := range map[string]bool{"logs shop/db": true, "logs shop/db --node n1": true, "logs shop/db --stale": false} {
 		out, errs, err := inProcess(t, call, srv)
@@ -101,7 +103,7 @@ func (w signalingWriter) Write(p []byte) (int, error) {
 
 func TestCommandSaysThatItWaitsForALeader(t *testing.T) {
 	stderr := make(signalingWriter, 10)
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/v1/health" {
 			select {
 			case text := <-stderr:
@@ -112,13 +114,33 @@ func TestCommandSaysThatItWaitsForALeader(t *testing.T) {
 			}
 		}
 		leaderless(w, r)
-	}))
+	})
 	defer srv.Close()
 	app := newApp(nil)
 	app.ErrWriter = stderr
 	err := app.RunContext(t.Context(), []string{"selfware-node", "--api", srv.Listener.Addr().String(), "secret", "list"})
 	if err == nil || !strings.Contains(err.Error(), "no leader (waited 10s)") {
 		t.Errorf("the command did not explain its wait: %v", err)
+	}
+}
+
+// TestOldNodeWithoutALeaderIsRefusedSoon: such a node holds a read for as long as it waits for a leader.
+func TestOldNodeWithoutALeaderIsRefusedSoon(t *testing.T) {
+	t.Parallel()
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/v1/version":
+			fmt.Fprint(w, `{"version":"0.7.0","go":"go1.26","schema":1,"level":6}`)
+		case "/v1/health":
+			leaderless(w, r)
+		default:
+			<-r.Context().Done()
+		}
+	}))
+	defer srv.Close()
+	r := runBinary(t, ".", "", "secret", "list", "--api", srv.URL)
+	if r.code != exitFailed || !strings.HasPrefix(r.err, "selfware-node: the node at "+srv.URL+" runs version 0.7, and version 0.9") {
+		t.Errorf("got %+v", r)
 	}
 }
 

@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/view"
 )
 
@@ -18,12 +18,12 @@ import (
 func TestCheckEndsWithOne(t *testing.T) {
 	for _, o := range []view.Overview{{Notes: 1}, {Watch: 1}, {Act: 1}} {
 		o.Problems = []view.Problem{{Severity: view.Act, Headline: "pay has stopped", Output: []string{"\x1b[2J"}}}
-		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 			if o.Act > 0 && r.URL.Query().Has("fresh") {
 				<-r.Context().Done()
 			}
 			_ = json.NewEncoder(w).Encode(o)
-		}))
+		})
 		out, _, err := inProcess(t, "status --check", srv)
 		srv.Close()
 		if reportError(io.Discard, err) != o.Act+o.Watch || !strings.Contains(out, "✖ pay has stopped\n    output: \\x1b[2J") {
@@ -38,13 +38,13 @@ func TestDryRunOfEachOperation(t *testing.T) {
 	for _, operation := range view.Operations {
 		want := special[operation]
 		want.Operation, want.Target = operation, "x"
-		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 			var got view.Action
 			if err := json.NewDecoder(r.Body).Decode(&got); err != nil || got != want || r.URL.Path != "/v1/dry-run" {
 				t.Errorf("%s asks %s for %+v: %v", operation, r.URL.Path, got, err)
 			}
 			_ = json.NewEncoder(w).Encode(view.Preview{Stops: 2, Steps: []view.Step{{Round: 1, Does: "stop", Path: "x/a"}}})
-		}))
+		})
 		out, _, err := inProcess(t, strings.TrimPrefix(want.CommandLine(), "selfware-node ")+" --dry-run", srv)
 		srv.Close()
 		if err != nil || !strings.Contains(out, "stop  x/a") || !strings.Contains(out, "1 more step") {

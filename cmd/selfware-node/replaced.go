@@ -29,7 +29,6 @@ func (r awaitedRevisions) checkNotReplaced(ctx context.Context, cl *client.Clien
 	switch {
 	case awaited == 0:
 		r[t.Name] = t.Revision
-	case t.Revision == 0: // the leader runs version 0.2, which does not report revisions
 	case t.Revision < awaited:
 		return deletedTreeError(t.Name)
 	case t.Revision > awaited+1, t.Revision == awaited+1 && !isRolledBack:

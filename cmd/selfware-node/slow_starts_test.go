@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
 // TestDeploySaysWhichCheckFails has health checks that pass only when apply has explained their failure.
@@ -44,13 +44,13 @@ children:
 }
 
 func TestDeploySaysWhyAVolumeIsNotCreated(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	server := fakeapi.NewServer(func(w http.ResponseWriter, _ *http.Request) {
 		_ = json.NewEncoder(w).Encode([]apitype.Volume{
 			{Name: "blog/data", User: "blog/db", Node: "n1", Status: "creating", Fault: "no space"},
 			{Name: "shop/data", User: "shop/db", Node: "n1", Status: "creating", Fault: "no space"},
 			{Name: "shop/logs", User: "shop/db", Node: "n1", Status: "creating"},
 		})
-	}))
+	})
 	defer server.Close()
 	cl, err := client.New(client.Config{API: server.Listener.Addr().String()})
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/view"
@@ -22,10 +22,10 @@ import (
 
 func TestFailedExportKeepsThePreviousFile(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	server := fakeapi.NewServer(func(w http.ResponseWriter, _ *http.Request) {
 		w.Write(make([]byte, 64<<10))
 		panic(http.ErrAbortHandler)
-	}))
+	})
 	defer server.Close()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "data.tar")
@@ -42,7 +42,7 @@ func TestFailedExportKeepsThePreviousFile(t *testing.T) {
 
 func TestExportSaysThatItReplacesAFile(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "archive") }))
+	server := fakeapi.NewServer(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "archive") })
 	defer server.Close()
 	dir := t.TempDir()
 	for _, exists := range []bool{false, true} {

@@ -3,13 +3,13 @@ package main
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/view"
 )
@@ -19,7 +19,7 @@ func TestWaitPrintsEachProblemOnce(t *testing.T) {
 		"/v1/trees/shop/spec": "name: shop\nchildren: [{id: a, run: x, uses: {DB: data/db}}, {id: b, image: b, hosts: {mx: mail/mx}}]",
 		"/v1/trees/data/spec": "name: data\nafter: net\nchildren: [{id: db, run: x, uses: {SHOP: shop/a}}]",
 	}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/spec") {
 			_, _ = w.Write([]byte(files[r.URL.Path]))
 			return
@@ -32,7 +32,7 @@ func TestWaitPrintsEachProblemOnce(t *testing.T) {
 			{ID: "e", Severity: view.Watch, Path: "net/vpn", Headline: "no tunnel"},
 			{ID: "f", Severity: view.Watch, Path: "mail/mx", Headline: "no mail"},
 		}})
-	}))
+	})
 	defer server.Close()
 	cl, err := client.New(client.Config{API: server.Listener.Addr().String()})
 	if err != nil {

@@ -25,7 +25,6 @@ type flatTree struct {
 	composedeploy.Project
 	mistakes []string
 	unset    []*compose.Value // the values that use a variable which is not set
-	level    int              // of the cluster, as far as the conversion depends on it
 	// replacesTreeFile is set if the running tree does not come from this conversion.
 	replacesTreeFile bool
 }
@@ -81,11 +80,6 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 			return nil, err
 		}
 	}
-	if err == nil && o.FetchLevel != nil && !p.Other.Get(composedata.Extension).IsNull {
-		if p.flat.level, err = o.FetchLevel(); err != nil {
-			return nil, err
-		}
-	}
 	if err == nil {
 		p.NormalizedName = cmp.Or(o.NameInDocker, p.NormalizedName)
 		p.pullsImages = o.Pull
@@ -124,7 +118,7 @@ func loadFlatProject(path string, data []byte, flags compose.Flags) (*composePro
 	}
 	p := &composeProject{Project: project, src: src, d: &draft{name: project.Name, edition: src.Edition}, flat: new(flatTree)}
 	p.d.addRemark("Imported from %s (compose).", cmp.Or(strings.Join(project.Files, ", "), "standard input"))
-	p.flat.Compose, p.flat.Dir, p.flat.level = project, src.dir, composedata.ScratchFileLevel
+	p.flat.Compose, p.flat.Dir = project, src.dir
 	p.keepEnabledServices()
 	p.checkLoadedProject(flags)
 	return p, p.flat.joinErrors()
@@ -152,7 +146,7 @@ func (p *composeProject) keepEnabledServices() {
 // planData decides which mounts of the project are data.
 func (p *composeProject) planData() (*composedata.Plan, error) {
 	if p.isFlat() {
-		return composedata.NewRepeatable(p.Project, p.src.dir, composedeploy.ProgramsByService(p.flat.Running), p.flat.level)
+		return composedata.NewRepeatable(p.Project, p.src.dir, composedeploy.ProgramsByService(p.flat.Running))
 	}
 	return composedata.New(p.Project, p.src.dir)
 }

@@ -264,11 +264,6 @@ func (p *composeProject) addDataRemarks() {
 	for _, f := range p.data.FilesAsFolders {
 		p.d.addWarning("the file %s becomes an empty folder, %s", yamlQuote(p.pathFromTreeFile(f.Path)), f.Why)
 	}
-	for _, name := range p.data.Covering {
-		p.d.addWarning("the entries that git tracks in %s are read-only, and hide those of its volume; "+
-			"if a service writes to them, first finish the upgrade of the cluster to level %d, or remove them from git",
-			yamlQuote(p.pathFromTreeFile(name)), composedata.FirstContentLevel)
-	}
 	if names := mapStrings(p.data.StillCovering, p.pathFromTreeFile); len(names) > 0 {
 		p.d.addWarning("as in the running tree, these paths are read-only, and hide what their volume has there: %s; to keep that "+
 			"on a new cluster too, add entries such as `%s: shipped` to %s; to make a path writable, remove it from git for one deploy",

@@ -44,8 +44,6 @@ type Config struct {
 	// TreePath and Tree are the path and the text of a valid tree file to apply. If they are empty, no
 	// tree is applied.
 	TreePath, Tree string
-	// TreeName is ignored, because the name is in Tree.
-	TreeName string
 	// NoRestart keeps nodes that exit from being restarted.
 	NoRestart bool
 	LogLevel  string // for the nodes' log files; the default is info

@@ -15,8 +15,7 @@ const (
 	httpsPort = 7443
 )
 
-// setSitePorts gives a cluster that has no ports for sites yet those of dev. A cluster from an earlier version refuses that,
-// but cannot have URLs either.
+// setSitePorts gives a cluster that has no ports for sites yet those of dev.
 func (d *devCluster) setSitePorts(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

@@ -147,7 +147,7 @@ func (m *reachCheck) requestProbe(ctx context.Context, node netip.AddrPort, port
 		return answer, err
 	}
 	if json.Unmarshal([]byte(line), &answer) != nil {
-		return answer, doctor.ErrTooOld
+		return answer, fmt.Errorf("cannot understand its answer %.80q", line)
 	}
 	for i := range answer.Probes {
 		answer.Probes[i].To = thisMachine

@@ -8,8 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// describeEndOfMigration says how to end the run of the migration at path. Below level 6, restart has no effect on a
-// migration that is already due to stop.
+// describeEndOfMigration says how to end the run of the migration at path.
 func describeEndOfMigration(t apitype.TreeStatus, path string) string {
 	command := func(verb string) string { return "`" + cmdline.Format(verb, path) + "`" }
 	var run apitype.ChildStatus
@@ -20,11 +19,8 @@ func describeEndOfMigration(t apitype.TreeStatus, path string) string {
 	if run.Status == string(tree.PhasePending) { // a kept run, whose process no command reaches
 		advice = "power its lost machine off, and only then " + advice
 	}
-	switch {
-	case run.Revision == 0: // the file no longer has it
+	if run.Revision == 0 { // the file no longer has it
 		return advice + command("stop")
-	case run.Status == "stopping":
-		return advice + command("stop") + " and " + command("start")
 	}
 	return advice + command("restart")
 }

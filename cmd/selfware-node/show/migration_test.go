@@ -9,9 +9,9 @@ import (
 
 func TestAdviceOnAStuckMigration(t *testing.T) {
 	for want, ch := range map[string]apitype.ChildStatus{
-		"`selfware-node restart t/m`":                            {Path: "t/m", Status: "running", Revision: 1},
-		"`selfware-node stop t/m`":                               {Path: "t/m", Status: "stopping"},
-		"`selfware-node stop t/m` and `selfware-node start t/m`": {Path: "t/m", Status: "stopping", Revision: 2},
+		"`selfware-node restart t/m`":          {Path: "t/m", Status: "running", Revision: 1},
+		"`selfware-node stop t/m`":             {Path: "t/m", Status: "stopping"},
+		"run with `selfware-node restart t/m`": {Path: "t/m", Status: "stopping", Revision: 2},
 
 		"off, and only then end this run with `selfware-node restart t/m`": {Path: "t/m", Status: "pending", Revision: 1},
 	} {

@@ -11,12 +11,6 @@ import (
 	"github.com/selfware/selfware/internal/textutil"
 )
 
-// RestorePlan is like RestorePreview, for a cluster of version 0.4, which gives no preview.
-func RestorePlan(w io.Writer, b apitype.Backup, others []apitype.Backup, volumes []apitype.Volume, s Style) {
-	names := append([]string{b.Volume}, b.With...)
-	RestorePreview(w, b, apitype.RestorePreview{Volumes: names, Sources: names, Node: b.Node, UsesUp: b.Node != ""}, others, volumes, s)
-}
-
 // RestorePreview says what the restore of a backup will do, and what will be lost. others are the backups of the same name.
 func RestorePreview(w io.Writer, b apitype.Backup, p apitype.RestorePreview, others []apitype.Backup, volumes []apitype.Volume, s Style) {
 	names := append([]string{b.Volume}, b.With...)

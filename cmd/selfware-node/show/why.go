@@ -55,7 +55,7 @@ func printDecisions(w io.Writer, y apitype.Why, inOrder iter.Seq2[int, tree.Deci
 	for i, d := range inOrder {
 		fmt.Fprintln(w)
 		var at time.Time
-		if i < len(y.DecidedAt) { // older nodes do not send the times
+		if i < len(y.DecidedAt) {
 			at = y.DecidedAt[i]
 		}
 		printDecision(w, i+1, d, at, s)

@@ -3,10 +3,8 @@ package top
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -39,9 +37,6 @@ func loadFirstScreen(ctx context.Context, cfg Config, width, height int) (*model
 	m := newModel(cfg.ReadOnly)
 	m.width, m.height = width, height
 	o, c, err := fetchContent(ctx, cfg.Client, m.currentQuery(), nil)
-	if hasStatus(err, http.StatusNotFound) {
-		return nil, errors.New("cannot get the list of problems: the node is too old for top, or this is not a selfware API; try `selfware-node status`")
-	}
 	m.applyContent(m.currentScreen(), o, c, err)
 	return m, err
 }

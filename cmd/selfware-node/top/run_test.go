@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/process/pty"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/view"
 )
 
@@ -29,7 +29,7 @@ type mockNode struct {
 
 func newMockNode(t *testing.T) *mockNode {
 	n, s := &mockNode{changes: make(chan string, 10)}, newScene("no such file")
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		answer, known := map[string]any{"/v1/problems": s.list, "/v1/children": s.currentScreen().page, "/v1/dry-run": view.Preview{Question: "Really?", Stops: int(n.stops.Load())}}[r.URL.Path]
 		switch body, _ := io.ReadAll(r.Body); {
 		case n.gone.Load():
@@ -44,7 +44,7 @@ func newMockNode(t *testing.T) *mockNode {
 			answer = apitype.Done{Message: "Accepted"}
 		}
 		_ = json.NewEncoder(w).Encode(answer)
-	}))
+	})
 	t.Cleanup(srv.Close)
 	cl, err := client.New(client.Config{API: srv.URL})
 	if err != nil {
@@ -142,7 +142,7 @@ func TestChildOnALostNodeIsNotShownAsRunning(t *testing.T) {
 		"/v1/nodes":    `[{"name": "n1", "leader": true}, {"name": "n3", "status": "lost"}]`,
 		"/v1/children": `{"rows": [{"child": {"node": "n3", "status": "running", "pid": 7}}]}`,
 	}
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.WriteString(w, answers[r.URL.Path]) }))
+	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) { _, _ = io.WriteString(w, answers[r.URL.Path]) })
 	defer srv.Close()
 	cl, err := client.New(client.Config{API: srv.URL})
 	if err != nil {

@@ -84,7 +84,7 @@ func (m *model) updateState(r *apitype.ChildRow) string {
 // revisionCell shows the revision of a worker, and marks a worker that an update has yet to replace.
 func revisionCell(c *apitype.ChildStatus) span {
 	switch outdated := c.Turn == string(tree.TurnWaits); {
-	case outdated && c.Revision == 0: // nodes before version 0.3 report no revisions
+	case outdated && c.Revision == 0: // the file no longer has it
 		return span{"old", yellow}
 	case outdated:
 		return span{fmt.Sprint(c.Revision, " old"), yellow}

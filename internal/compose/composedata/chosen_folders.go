@@ -1,7 +1,6 @@
 package composedata
 
 import (
-	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -15,14 +14,8 @@ import (
 // fields of plan that warn about them.
 func (pl *planner) planChosenFolders(plan *Plan, running map[string]*tree.Program) {
 	for _, v := range pl.project.Other.Get(Extension).Items {
-		switch s := pl.sources[resolveLinks(v.PathOf(v.Key))]; {
-		case !pl.isRepeatable || s.kind != Data && s.kind != Scratch:
-		case pl.copiesFiles:
+		if s := pl.sources[resolveLinks(v.PathOf(v.Key))]; pl.isRepeatable && (s.kind == Data || s.kind == Scratch) {
 			pl.copyCodeIntoFolder(plan, s, running)
-		case !slices.ContainsFunc(s.uses, (*use).hasDataTarget):
-			if err := pl.shipCodeOverFolder(plan, s, running); err != nil {
-				pl.doubts = append(pl.doubts, fmt.Errorf("%s (line %d): %q %w", Extension, v.Line, v.Key, err))
-			}
 		}
 	}
 }
@@ -46,25 +39,6 @@ func (pl *planner) copyCodeIntoFolder(plan *Plan, s *source, running map[string]
 	case len(code) > 0 && !found.isWritable && !hasDataTarget: // without git, the files may be data
 		plan.Hidden = append(plan.Hidden, filepath.Join(s.path, code[0]))
 	}
-}
-
-// shipCodeOverFolder mounts the tracked entries of s on top of it, for a cluster below FirstContentLevel.
-func (pl *planner) shipCodeOverFolder(plan *Plan, s *source, running map[string]*tree.Program) error {
-	code := pl.listCode(s)
-	switch found := pl.findInRunningTree(s, code, running); {
-	case len(code) == 0, found.isWritable && !found.hasCode && !pl.git.tracksAny(s.key):
-	case len(code) > maxTrackedMounts && found.hasCode:
-		return fmt.Errorf("has more than %d tracked entries; move some of them into a subfolder", maxTrackedMounts)
-	case len(code) > maxTrackedMounts, !found.hasCode && (found.isWritable || !pl.git.tracksAny(s.key)):
-		// A running service may have changed its copies of the files. Without git, the files may be data.
-		plan.Hidden = append(plan.Hidden, filepath.Join(s.path, code[0]))
-	default:
-		s.tracked, s.takesAll = code, false
-		if s.kind == Data && !found.hasCode {
-			plan.Covering = append(plan.Covering, s.path)
-		}
-	}
-	return nil
 }
 
 // listCode returns the names of the committed entries of s that can be shipped, and for which Extension has not chosen.

@@ -13,9 +13,6 @@ import (
 
 // This file chooses the tracked files that a start copies into volumes and scratch folders.
 
-// FirstContentLevel is the level of the cluster that tree.Container.FirstContent needs.
-const FirstContentLevel = 6
-
 // holdsDatabase reports whether a common database keeps its files at the target of u.
 func (u *use) holdsDatabase() bool { return u.hasDataTarget() && IsDatabase(u.service.Image, u.Target) }
 

@@ -36,7 +36,7 @@ func TestTrackedFilesAreFirstContent(t *testing.T) {
 	} {
 		dir := writeProject(t, "+main.py +pub/a.txt +pub/css/a.css +pub/app.db +pub/kept/.keep pub/upload")
 		project := loadProject(t, dir, c.services+"\nx-selfware-volumes: {./pub: "+c.kind+"}")
-		plan, err := NewRepeatable(project, dir, map[string]*tree.Program{"a": c.running}, FirstContentLevel)
+		plan, err := NewRepeatable(project, dir, map[string]*tree.Program{"a": c.running})
 		must(t, err)
 		if got := strings.TrimPrefix(describeMounts(plan), "a:/www/kept=./pub/kept,scratch "); got != c.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", name, got, c.want)
@@ -53,7 +53,7 @@ func TestOnlyTrackedFilesAreFirstContent(t *testing.T) {
 		must(t, os.Remove(dir+"/pub/"+link))
 		must(t, os.Symlink(target, dir+"/pub/"+link))
 	}
-	plan, err := NewRepeatable(loadProject(t, dir, "a: ./pub:/www\nx-selfware-volumes: {./pub: data}"), dir, nil, FirstContentLevel)
+	plan, err := NewRepeatable(loadProject(t, dir, "a: ./pub:/www\nx-selfware-volumes: {./pub: data}"), dir, nil)
 	must(t, err)
 	for entries, want := range map[string]bool{"up up/default kept in": true, "up/own made app.db out loop": false} {
 		for entry := range strings.FieldsSeq(entries) {

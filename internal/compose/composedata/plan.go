@@ -49,8 +49,6 @@ type Plan struct {
 	Untracked []string
 	// Hidden has an example for each folder whose committed files are hidden by a volume or a scratch folder.
 	Hidden []string
-	// Covering has the folders on top of whose volumes tracked files begin to be shipped.
-	Covering []string
 	// StillCovering has the tracked files and folders that stay on top of their volumes, as in the running tree.
 	StillCovering []string
 	// FilesAsFolders has the writable files that a service gets as an empty folder.
@@ -164,13 +162,9 @@ type planner struct {
 	hasRepository bool // git tracks files of the project
 	// isRepeatable is true if the choices may depend only on the project's commit and on the running tree.
 	isRepeatable bool
-	// copiesFiles is true if the cluster supports first content.
-	copiesFiles bool
-	// copiesScratchFiles is true if the cluster supports a single file as the first content of Scratch.
-	copiesScratchFiles bool
-	keptNames          map[*source]string // the names that volumes have in the running tree
-	untracked          []string           // as in Plan
-	doubts             []error            // about the paths for which the user must choose
+	keptNames    map[*source]string // the names that volumes have in the running tree
+	untracked    []string           // as in Plan
+	doubts       []error            // about the paths for which the user must choose
 }
 
 // New returns the plan for a project whose Compose file is in dir.
@@ -180,10 +174,9 @@ func New(project *compose.Project, dir string) (*Plan, error) {
 
 // NewRepeatable is like New, but returns the same plan for every checkout of one commit, or an error that says what to add.
 // running has the programs of the running tree, by the name of their service. Their mounts keep their kinds and their volumes.
-// level is the level of the cluster.
-func NewRepeatable(project *compose.Project, dir string, running map[string]*tree.Program, level int) (*Plan, error) {
+func NewRepeatable(project *compose.Project, dir string, running map[string]*tree.Program) (*Plan, error) {
 	pl := newPlanner(project, dir)
-	pl.isRepeatable, pl.copiesFiles, pl.copiesScratchFiles = true, level >= FirstContentLevel, level >= ScratchFileLevel
+	pl.isRepeatable = true
 	return pl.makePlan(running)
 }
 

@@ -16,7 +16,7 @@ func TestEveryCheckoutGetsTheSamePlan(t *testing.T) {
 		dir := writeProject(t, commit+untracked)
 		must(t, os.WriteFile(dir+"/.gitignore", []byte("/tmp/pids/*\n/storage/x\npublic/uploads/\n!.keep\n"), 0o600))
 		for _, state := range []string{"with", "without"} {
-			plan, err := NewRepeatable(loadProject(t, dir, "a: .:/app"), dir, nil, FirstContentLevel)
+			plan, err := NewRepeatable(loadProject(t, dir, "a: .:/app"), dir, nil)
 			must(t, err)
 			if got := describeMounts(plan); got != want {
 				t.Errorf("%s git, and with the files %q:\ngot  %s\nwant %s", state, untracked, got, want)
@@ -38,7 +38,7 @@ func TestMountsKeepWhatTheyAreInTheRunningTree(t *testing.T) {
 		{"+src/a.py", "a: ./src:/app old:/new", "a:/app=./src a:/new=old"},
 	} {
 		dir := writeProject(t, c.files)
-		plan, err := NewRepeatable(loadProject(t, dir, c.project), dir, running, FirstContentLevel)
+		plan, err := NewRepeatable(loadProject(t, dir, c.project), dir, running)
 		must(t, err)
 		if got := describeMounts(plan); got != c.want {
 			t.Errorf("%s with %s:\ngot  %s\nwant %s", c.project, c.files, got, c.want)
@@ -49,34 +49,8 @@ func TestMountsKeepWhatTheyAreInTheRunningTree(t *testing.T) {
 func TestRepeatablePlanAsksInDoubt(t *testing.T) {
 	for files, project := range map[string]string{"src/x": "a: ./src:/app", "+seed/x": "a: ./seed:/data", "notes": "a: ./notes:/notes"} {
 		dir := writeProject(t, files)
-		if _, err := NewRepeatable(loadProject(t, dir, project), dir, nil, FirstContentLevel); err == nil || !strings.Contains(err.Error(), Extension) {
+		if _, err := NewRepeatable(loadProject(t, dir, project), dir, nil); err == nil || !strings.Contains(err.Error(), Extension) {
 			t.Errorf("%s with %s: got %v", project, files, err)
-		}
-	}
-}
-
-func TestTrackedFilesAreMountedBelowLevel6(t *testing.T) {
-	volume := []tree.Volume{{Name: "a-www", Path: "/www"}}
-	const both = "a:/www/a.txt=./pub/a.txt a:/www/css=./pub/css "
-	for _, c := range []struct {
-		kind    string
-		running tree.Program
-		want    string
-	}{
-		{"data", tree.Program{}, both + "a:/www=a-www"},
-		{"scratch", tree.Program{Container: &tree.Container{Mounts: []tree.Mount{{Path: "/www"}}}}, both + "a:/www=./pub,scratch"},
-		{"data", tree.Program{Volumes: volume, Container: &tree.Container{Mounts: []tree.Mount{{Path: "/www/css"}}}}, both + "a:/www=a-www"},
-		{"data", tree.Program{Volumes: volume, Container: new(tree.Container)}, "a:/www=a-www"},
-	} {
-		dir := writeProject(t, "+pub/a.txt +pub/css/a.css +pub/app.db pub/upload")
-		project := loadProject(t, dir, "a: ./pub:/www\nx-selfware-volumes: {./pub: "+c.kind+"}")
-		plan, err := NewRepeatable(project, dir, map[string]*tree.Program{"a": &c.running}, FirstContentLevel-1)
-		must(t, err)
-		if isFirstDeploy := c.running.Container == nil; isFirstDeploy != (plan.Covering != nil) {
-			t.Errorf("for %+v, the plan warns of %v", c.running, plan.Covering)
-		}
-		if got := describeMounts(plan); got != c.want || (plan.Hidden == nil) != strings.HasPrefix(got, both) {
-			t.Errorf("got  %s, which hides %v\nwant %s", got, plan.Hidden, c.want)
 		}
 	}
 }

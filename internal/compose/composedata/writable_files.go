@@ -1,7 +1,6 @@
 package composedata
 
 import (
-	"fmt"
 	"os"
 	"slices"
 
@@ -9,9 +8,6 @@ import (
 )
 
 // This file is about single files to which a service may write.
-
-// ScratchFileLevel is the level of the cluster that a single file as the first content of Scratch needs.
-const ScratchFileLevel = 7
 
 // FileAsFolder is a file of this machine in whose place a service finds an empty folder.
 type FileAsFolder struct {
@@ -43,7 +39,7 @@ func (pl *planner) planWritableFiles(plan *Plan, mounts []Mount, running *tree.P
 
 // canCopyFile reports whether s is a file of which each run would get a copy, if it were Scratch.
 func (pl *planner) canCopyFile(s *source) bool {
-	return s.isFile && pl.copiesScratchFiles && pl.isCommitted(s.key) && isPresent(s.key)
+	return s.isFile && pl.isRepeatable && pl.isCommitted(s.key) && isPresent(s.key)
 }
 
 // explainScratchFolder says why a file that is Scratch is not copied, and what to do.
@@ -53,10 +49,8 @@ func (pl *planner) explainScratchFolder(s *source) string {
 		return "this tree file has no first_content for it; add that key, or apply the Compose file itself"
 	case !isPresent(s.key):
 		return "it does not exist on this machine; create it, and add it to git"
-	case !pl.isCommitted(s.key):
-		return "only a file that git tracks is copied; add it to git, or mount it without `scratch`"
 	}
-	return fmt.Sprintf("a writable copy needs level %d; first finish the upgrade of the cluster", ScratchFileLevel)
+	return "only a file that git tracks is copied; add it to git, or mount it without `scratch`"
 }
 
 // explainDataFolder returns FileAsFolder.Why for a file that is Data.

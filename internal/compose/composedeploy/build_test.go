@@ -26,7 +26,7 @@ func loadWeb(t *testing.T, keys string) *Project {
 	if err != nil {
 		t.Fatal(err)
 	}
-	data, err := composedata.NewRepeatable(project, dir, nil, composedata.FirstContentLevel)
+	data, err := composedata.NewRepeatable(project, dir, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,8 +27,6 @@ type Options struct {
 	FetchRunning func(name string) (tree.Spec, error)
 	// FetchIsProject, if it is set, reports whether the cluster says that this running tree is a Compose project.
 	FetchIsProject func(name string) (bool, error)
-	// FetchLevel returns the level of the cluster. If it is nil, the newest level is assumed.
-	FetchLevel func() (int, error)
 }
 
 // Project is a Compose project with its tree.

@@ -14,7 +14,6 @@ import (
 // can pose as a visitor, so early orders have their own limits, and never change the schedule of the other orders.
 
 const (
-	earlyOrdersLevel = 4
 	// earlyInterval is the shortest time between two early orders for a host. Together with the hourly order, that makes the 5
 	// failures in an hour that Let's Encrypt allows.
 	earlyInterval = 15 * time.Minute
@@ -40,7 +39,7 @@ func (is *issuer) startEarlyOrders(ctx context.Context, s *clusterState, now tim
 	waiting := is.listPossibleEarlyOrders(s, now)
 	recent := slices.DeleteFunc(slices.Clone(s.EarlyOrders), func(at int64) bool { return now.Sub(time.Unix(at, 0)) >= time.Hour })
 	switch {
-	case len(waiting) == 0 || s.level < earlyOrdersLevel:
+	case len(waiting) == 0:
 		return nil
 	case len(recent) >= maxEarlyOrders:
 		is.wakeAt(time.Unix(recent[0], 0).Add(time.Hour))

@@ -22,20 +22,18 @@ func (w *world) recentVisits(context.Context) map[string]time.Duration {
 }
 
 func TestVisitorStartsOrder(t *testing.T) {
-	for level, want := range map[int]int{earlyOrdersLevel - 1: 4, earlyOrdersLevel: 5} {
-		inWorldAtLevel(t, level, []string{"https://" + host}, func(w *world) {
-			w.change(func() { w.failure = errors.New("no such host") })
-			pass(30 * time.Minute)
-			w.change(func() { w.failure, w.visits = nil, map[string]time.Duration{host: 20 * time.Minute} })
-			pass(time.Minute)
-			w.expectOrders(4) // an order has failed since that visit
-			w.change(func() { w.visits = map[string]time.Duration{host: 0} })
-			pass(visitPollInterval + minPause)
-			w.expectOrders(want)
-			pass(day)
-			w.expectOrders(5)
-		})
-	}
+	inWorld(t, []string{"https://" + host}, func(w *world) {
+		w.change(func() { w.failure = errors.New("no such host") })
+		pass(30 * time.Minute)
+		w.change(func() { w.failure, w.visits = nil, map[string]time.Duration{host: 20 * time.Minute} })
+		pass(time.Minute)
+		w.expectOrders(4) // an order has failed since that visit
+		w.change(func() { w.visits = map[string]time.Duration{host: 0} })
+		pass(visitPollInterval + minPause)
+		w.expectOrders(5)
+		pass(day)
+		w.expectOrders(5)
+	})
 }
 
 func TestVisitorsRespectRefusalsAndValidCertificates(t *testing.T) {

@@ -67,7 +67,6 @@ type issuer struct {
 // clusterState is what one step reads from the replicated state.
 type clusterState struct {
 	fsm.Sites
-	level    int
 	stateKey uint64
 	hosts    []string              // that need a certificate from the cluster, sorted
 	secrets  map[string]fsm.Sealed // the users' own certificates
@@ -106,7 +105,7 @@ func (is *issuer) wakeAt(at time.Time) {
 func (is *issuer) readState() (s clusterState) {
 	s.secrets = make(map[string]fsm.Sealed)
 	is.Cluster.Machine().View(func(v fsm.View) {
-		s.Sites, s.level, s.stateKey = v.Sites(), v.Level(), v.Keys().State
+		s.Sites, s.stateKey = v.Sites(), v.Keys().State
 		for _, name := range site.CertificateNames(v.Routes()) {
 			if site.IsSecret(name) {
 				s.secrets[name], _ = v.Secret(name)

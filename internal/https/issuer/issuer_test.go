@@ -44,13 +44,9 @@ type world struct {
 }
 
 func inWorld(t *testing.T, urls []string, test func(w *world)) {
-	inWorldAtLevel(t, fsm.MaxLevel, urls, test)
-}
-
-func inWorldAtLevel(t *testing.T, level int, urls []string, test func(w *world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{State: statetest.New(t), changed: make(chan struct{}), ordersByHost: make(map[string][]time.Time), stopLeader: func() {}}
-		w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: level}})
+		w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 		w.rotateKeys()
 		w.applyURLs(urls...)
 		w.electLeader()

@@ -99,9 +99,7 @@ func (t *task) recordFailure(c *fsm.Certificate, failure error, now time.Time) {
 	c.Error = message.Clip(failure.Error(), maxErrorLength)
 	if refused, found := errors.AsType[*RefusedError](failure); found {
 		c.NextAttempt = max(c.NextAttempt, min(refused.RetryAt.Unix()+1, now.Add(maxRetryAfter).Unix()))
-		if t.state.level >= earlyOrdersLevel {
-			c.NextEarlyOrder = max(c.NextEarlyOrder, c.NextAttempt)
-		}
+		c.NextEarlyOrder = max(c.NextEarlyOrder, c.NextAttempt)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
@@ -16,21 +15,11 @@ import (
 
 // This file measures sites before their update.
 
-const (
-	// baselineAge is how long a baseline in memory waits for its update to begin.
-	baselineAge = time.Minute
-	// maxProbedURLs limits the URLs of a tree that the cluster requests.
-	maxProbedURLs = 32
-)
-
-// keptBaseline is a baseline that the log cannot store.
-type keptBaseline struct {
-	*site.Baseline
-	at time.Time
-}
+// maxProbedURLs limits the URLs of a tree that the cluster requests.
+const maxProbedURLs = 32
 
 // MeasureBaselines measures the sites of trees that are about to be updated to these specs, which are by name. The result is
-// for fsm.Command.Baselines. It is empty below level 4.
+// for fsm.Command.Baselines.
 func (j *Judge) MeasureBaselines(ctx context.Context, next map[string]tree.Spec) []site.Baseline {
 	var states []*treeState
 	j.cluster.Machine().View(func(v fsm.View) {
@@ -40,30 +29,16 @@ func (j *Judge) MeasureBaselines(ctx context.Context, next map[string]tree.Spec)
 			}
 		}
 	})
+	if len(states) == 0 {
+		return nil
+	}
 	all := make([]site.Baseline, len(states))
 	var measuring sync.WaitGroup
 	for i, state := range states {
 		measuring.Go(func() { all[i] = *j.measureBaseline(ctx, state) })
 	}
 	measuring.Wait()
-	if j.canStoreEvidence() && len(all) > 0 {
-		return all
-	}
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	for i := range all {
-		j.kept[all[i].Tree] = keptBaseline{&all[i], time.Now()}
-	}
-	return nil
-}
-
-// takeKeptBaseline removes a recent baseline from memory and returns it, or returns nil.
-func (j *Judge) takeKeptBaseline(treeName string) *site.Baseline {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	maps.DeleteFunc(j.kept, func(_ string, b keptBaseline) bool { return time.Since(b.at) > baselineAge })
-	defer delete(j.kept, treeName)
-	return j.kept[treeName].Baseline
+	return all
 }
 
 // isCheckWanted reports whether any update policy of a tree checks answers.

@@ -1,8 +1,7 @@
 // Package judge passes or fails the updates of trees with URLs, by what their sites answer. It runs on every node, and acts
 // only while its node leads. It reads the state, asks the relays and submits the verdicts; package verdict decides.
 //
-// From level 4 on, the log has the site.Baseline of an update, and each updated worker waits for a tree.PassUpdate. Below
-// that level the baseline is only in memory, and the judge can only fail an update during min_ready.
+// The log has the site.Baseline of an update, and each updated worker waits for a tree.PassUpdate.
 //
 // # Faults and their outcome
 //

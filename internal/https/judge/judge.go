@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -13,12 +12,6 @@ import (
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
-
-// evidenceLevel is the first level at which the log can have baselines, passes and the kind of a failure.
-const evidenceLevel = 4
-
-// haltLevel is the first level at which a failure can ask for a halt. Below it, such an update fails at its deadline.
-const haltLevel = 5
 
 // Cluster is the part of *cluster.Node that a Judge uses.
 type Cluster interface {
@@ -44,9 +37,6 @@ type Judge struct {
 	began       time.Time
 	updates     map[string]*update // by tree; only the goroutine of Run uses the map
 	probing     sync.WaitGroup
-
-	mu   sync.Mutex
-	kept map[string]keptBaseline // by tree
 }
 
 // update is the update of one tree to one revision, with one set of secrets.
@@ -60,7 +50,7 @@ type update struct {
 
 // New returns a Judge. Run starts it.
 func New(cluster Cluster, relays Relays, clusterTime func() time.Duration) *Judge {
-	return &Judge{cluster: cluster, relays: relays, clusterTime: clusterTime, began: time.Now(), kept: make(map[string]keptBaseline)}
+	return &Judge{cluster: cluster, relays: relays, clusterTime: clusterTime, began: time.Now()}
 }
 
 // Run judges updates until ctx ends.
@@ -79,13 +69,6 @@ func (j *Judge) Run(ctx context.Context) {
 	}
 }
 
-func (j *Judge) canStoreEvidence() bool { return j.clusterLevel() >= evidenceLevel }
-
-func (j *Judge) clusterLevel() (level int) {
-	j.cluster.Machine().View(func(v fsm.View) { level = v.Level() })
-	return level
-}
-
 // lookAtUpdates judges all trials once, and reports whether there are any.
 func (j *Judge) lookAtUpdates(ctx context.Context) (hasTrials bool) {
 	previous := j.updates
@@ -94,7 +77,7 @@ func (j *Judge) lookAtUpdates(ctx context.Context) (hasTrials bool) {
 	for _, state := range j.readUpdatingTrees() {
 		u := previous[state.name]
 		if u == nil || u.version != state.version {
-			u = &update{version: state.version, baseline: cmp.Or(state.stored, j.takeKeptBaseline(state.name))}
+			u = &update{version: state.version, baseline: state.stored}
 		}
 		j.updates[state.name] = u
 		if len(state.Trials) > 0 {
@@ -144,14 +127,8 @@ func (j *Judge) lookAtTrials(ctx context.Context, u *update, state *treeState) {
 			u.evidence.AddReply(request, reply)
 		})
 	}
-	if do.Failure != nil && do.Failure.Down != "" && j.clusterLevel() < haltLevel {
-		do.Failure = nil
-	}
 	// An earlier revision may well lack pages, or have a page that was fixed since.
 	if do.Failure != nil && (!state.isRollback || do.Failure.Fault == "") {
-		if !j.canStoreEvidence() {
-			do.Failure.Fault = ""
-		}
 		j.submitVerdict(ctx, &fsm.SitesChange{Fail: do.Failure})
 		return
 	}

@@ -160,7 +160,7 @@ type updateCase struct {
 	restartsDatabase, changesLeader, skipsCheck bool
 	relayWasDown, relayGoesDown                 bool
 	stopsDatabase, databaseReturns              bool
-	level, seconds                              int
+	seconds                                     int
 	want                                        tree.RolloutPhase // empty if the update completes
 	why                                         string
 }
@@ -168,7 +168,7 @@ type updateCase struct {
 func (c updateCase) run(t *testing.T, requestsPerTick int) {
 	w := &world{State: statetest.New(t), tested: c.tested, failures: c.failures, random: rand.New(rand.NewPCG(1, 2)), began: time.Now().Add(5 * time.Second)}
 	w.report.URLs = []site.Traffic{{Key: "shop.test"}}
-	w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: cmp.Or(c.level, fsm.MaxLevel)}})
+	w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	w.Node("n1", nil)
 	w.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: treeFile(c.update, c.keys, "old", "old")})
 	ctx := t.Context()
@@ -247,7 +247,6 @@ func TestVerdicts(t *testing.T) {
 		"database is down":          {tested: "php", keys: three, failures: failsWhenNew(0, 0), restartsDatabase: true, want: tree.RolloutUpdating},
 		"stopped child":             {keys: single, failures: failsWhenNew(1, 0), stopsDatabase: true, seconds: 20, want: tree.RolloutHalted, why: "shop/db is down"},
 		"stopped child, replicas":   {keys: three, failures: failsWhenNew(1, 0), stopsDatabase: true, seconds: 20, want: tree.RolloutHalted, why: "shop/db is down"},
-		"stopped child, level 4":    {level: 4, keys: single, failures: failsWhenNew(1, 0), stopsDatabase: true, seconds: 50, want: tree.RolloutUpdating},
 		"down until the deadline":   {update: "deadline: 30s", keys: single, failures: failsWhenNew(1, 0), restartsDatabase: true, seconds: 35, want: tree.RolloutHalted},
 		"good, database returns":    {keys: single, failures: failsWhenNew(0, 0), restartsDatabase: true, databaseReturns: true, seconds: 40},
 		"bad, database returns":     {keys: three, failures: failsWhenNew(1, 0), restartsDatabase: true, databaseReturns: true, seconds: 50, want: tree.RolloutReverted},
@@ -259,8 +258,6 @@ func TestVerdicts(t *testing.T) {
 		"good, no min_ready":        {update: "min_ready: 0s", keys: single, failures: failsWhenNew(0, 0), seconds: 2},
 		"bad, no min_ready":         {update: "min_ready: 0s", keys: three, failures: failsWhenNew(1, 0), want: tree.RolloutReverted},
 		"good canary":               {update: "canary: 1", keys: three, failures: failsWhenNew(0, 0), want: tree.RolloutHalted, why: "canar"},
-		"good at level 3":           {level: 3, keys: three, failures: failsWhenNew(0, 0), relayGoesDown: true, seconds: 42},
-		"bad at level 3":            {level: 3, update: "min_ready: 4s", keys: single, failures: failsWhenNew(1, 0), want: tree.RolloutReverted},
 		"skipped check":             {keys: three, failures: failsWhenNew(1, 0), skipsCheck: true, seconds: 42},
 		"no answer before":          {keys: three, failures: failsWhenNew(0, 0), relayWasDown: true, seconds: 42},
 		"no answer afterwards":      {update: "deadline: 1m", keys: three, failures: failsWhenNew(0, 0), relayGoesDown: true, want: tree.RolloutReverted, why: "too few"},

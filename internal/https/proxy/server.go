@@ -134,11 +134,7 @@ func (s *Server) SetSites(table *site.Table, certificates map[string]site.KeyPai
 func (s *Server) Answer(ctx context.Context, q *site.Query) *site.Report {
 	switch {
 	case q.Probe != nil:
-		report := &site.Report{Reply: s.sendProbe(ctx, *q.Probe)}
-		if report.Reply.Status != 0 {
-			report.Probed = site.CountOne(report.Reply.HasFailed())
-		}
-		return report
+		return &site.Report{Reply: s.sendProbe(ctx, *q.Probe)}
 	case q.Log != nil:
 		return &site.Report{Log: s.log.search(q.Log)}
 	}

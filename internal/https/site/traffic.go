@@ -130,7 +130,7 @@ type RunTraffic struct {
 	Pages []PageTraffic `json:"pages,omitempty" hidden:"true"`
 }
 
-// PageTraffic counts the answers of one run for a page. A relay of version 0.4 reports no pages.
+// PageTraffic counts the answers of one run for a page.
 type PageTraffic struct {
 	Page Page `json:"page"`
 	Counts
@@ -192,13 +192,12 @@ type LogQuery struct {
 type Report struct {
 	URLs   []Traffic             `json:"urls,omitempty"`
 	Runs   []RunTraffic          `json:"runs,omitempty"`
-	Probed Counts                `json:"probed,omitzero"`
 	Log    []Request             `json:"log,omitempty"`
 	Limits map[Limit]LimitReport `json:"limits,omitempty" hidden:"true"`
 	// Visits has the time since the last visit of each host with an automatic certificate, if that was within a minute.
 	Visits map[string]time.Duration `json:"visits,omitempty" hidden:"true"`
-	// Reply is the result of a Probe. Probed counts it for an agent of version 0.4.
+	// Reply is the result of a Probe.
 	Reply Reply `json:"-" cbor:"reply,omitzero"`
-	// Unhealthy is true if load balancers should avoid the node. A relay of version 0.4 never sets it.
+	// Unhealthy is true if load balancers should avoid the node.
 	Unhealthy bool `json:"-" cbor:"unhealthy,omitempty"`
 }

@@ -51,7 +51,7 @@ func hostCommands(v fsm.View, node string, req steps.Request) []fsm.Command {
 			host.NoRoomFor = volume.Mirror.Size
 		}
 	}
-	if !isHost || host == stored || v.Level() < record.FaultLevel {
+	if !isHost || host == stored {
 		return nil
 	}
 	return []fsm.Command{{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Register, Host: &host}}}

@@ -194,7 +194,7 @@ func (n *Node) followPlans(ctx context.Context) {
 			continue
 		}
 		wait.Sleep(ctx, pause)
-		if len(n.listLoops()) == 0 { // the leader's version or the cluster's level may be too low for a long time
+		if len(n.listLoops()) == 0 { // no volume waits for the answer
 			pause = min(2*pause, 3*time.Second)
 		}
 	}

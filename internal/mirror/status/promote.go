@@ -24,14 +24,9 @@ func (reports Reports) ChooseCopy(v fsm.View, volume fsm.Volume, node *fsm.Node,
 	if err := reports.checkNotInUse(v, volume, node, wantsKept); err != nil {
 		return "", err
 	}
-	hasRole, canUseKept := node.ID == volume.Home || node.ID == volume.Mirror.Standby, v.Level() >= record.FaultLevel
+	hasRole := node.ID == volume.Home || node.ID == volume.Mirror.Standby
 	inPlace, setAside := reports.checkCopies(v, volume, node, record.InPlace), reports.checkCopies(v, volume, node, record.SetAside)
-	isRecorded := node.ID == volume.Home || hasRole && volume.Mirror.MayHaveSecondCopy()
 	switch {
-	case !canUseKept && (wantsKept || inPlace == nil && !isRecorded):
-		return "", fmt.Errorf("a kept copy can be promoted only at level %d; finish the upgrade first", record.FaultLevel)
-	case !canUseKept:
-		return "", inPlace
 	case setAside == nil && (wantsKept || inPlace != nil && !reports.isAttaching(v, volume, node)):
 		return record.SetAside, nil
 	case wantsKept && hasRole:

@@ -148,8 +148,6 @@ func describeTakeover(v fsm.View, volume fsm.Volume) (when string, isAutomatic b
 	switch home := v.Roster().Node(volume.Home); {
 	case v.IsFailoverDue(volume):
 		return "will take over in a moment", true
-	case home.State == fsm.NodeAlive && !home.Fenced: // the cluster is below record.FaultLevel
-		return "will take over when you stop the node " + home.Name, false
 	case home.Paused != nil:
 		return "will take over when you resume " + home.Name, false
 	default:

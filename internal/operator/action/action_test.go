@@ -3,13 +3,13 @@ package action_test
 import (
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/operator/action"
+	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/view"
 )
 
@@ -43,11 +43,11 @@ func fullRequest(op action.Operation) action.Request {
 // TestEncodeAgreesWithTheClient: the dashboard and top send the same request.
 func TestEncodeAgreesWithTheClient(t *testing.T) {
 	sent := make(chan string, 1)
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	node := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		sent <- r.URL.EscapedPath() + " " + string(body)
 		io.WriteString(w, "{}")
-	}))
+	})
 	defer node.Close()
 	cl, err := client.New(client.Config{API: node.URL, HTTP: node.Client()})
 	if err != nil {

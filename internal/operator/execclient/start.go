@@ -2,14 +2,12 @@ package execclient
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,18 +17,15 @@ func Start(ctx context.Context, cl *client.Client, request apitype.Exec) (apityp
 	if request.NewContainer {
 		request.Path = chooseInstance(ctx, cl, request.Path)
 		conn, err := cl.Exec(ctx, request)
-		return apitype.ExecTarget{Path: request.Path, Node: "its node"}, conn, explainOldNode(err)
+		return apitype.ExecTarget{Path: request.Path, Node: "its node"}, conn, err
 	}
 	target, err := cl.ExecTarget(ctx, request.Path)
-	if oldnode.LacksRoute(err) {
-		err = errors.New("cannot run a command: exec needs version 0.3 on all nodes, and this node or the leader is older; upgrade it first")
-	}
 	if err != nil {
 		return apitype.ExecTarget{}, nil, err
 	}
 	request.Path, request.Epoch = target.Path, target.Epoch
 	conn, err := cl.Exec(ctx, request)
-	return target, conn, explainOldNode(err)
+	return target, conn, err
 }
 
 // chooseInstance returns the first instance of the child at path, or path itself if that has no instances.
@@ -44,14 +39,6 @@ func chooseInstance(ctx context.Context, cl *client.Client, path string) string 
 		}
 	}
 	return path
-}
-
-// explainOldNode adds advice to the error with which version 0.3 refuses the fields that it does not know.
-func explainOldNode(err error) error {
-	if oldnode.LacksField(err) {
-		return errors.New("cannot run the command: --user and --new need version 0.4 on the leader and on the child's node; upgrade them first")
-	}
-	return err
 }
 
 // ExplainDisconnect returns the error that a user sees in place of execstream.ErrDisconnected.

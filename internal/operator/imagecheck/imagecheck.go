@@ -2,7 +2,6 @@ package imagecheck
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -35,10 +34,7 @@ func TryContainers(ctx context.Context, reports []doctor.Report, try func(ctx co
 			if err != nil && ctx.Err() != nil {
 				err = fmt.Errorf("no answer within %v", containerTimeout)
 			}
-			if errors.Is(err, doctor.ErrTooOld) {
-				answer.Findings = []doctor.Finding{doctor.Found(doctor.Note, Name, "no container was started, because the node that passes on doctor's requests is too old for that").
-					Mend("run `selfware-node doctor` on an upgraded node")}
-			} else if err != nil {
+			if err != nil {
 				answer.Findings = []doctor.Finding{doctor.Found(doctor.Watch, Name, "cannot tell whether it can start a container: %v", err).Mend("run `selfware-node doctor` on its machine")}
 			}
 			r.Findings = append(slices.DeleteFunc(r.Findings, func(f doctor.Finding) bool { return f.Check == Name }), answer.Findings...)

@@ -15,23 +15,16 @@ func TestTryContainers(t *testing.T) {
 		return []doctor.Finding{doctor.Found(doctor.OK, Name, "untried"), doctor.Found(doctor.OK, "kernel", "new")}
 	}
 	reports := []doctor.Report{
-		{Node: "old", Findings: findings()},
+		{Node: "without runc", Findings: findings()},
 		{Node: "broken", Findings: findings(), CanTryContainer: true},
 		{Node: "lost", Findings: findings(), CanTryContainer: true},
-		{Node: "behind old", Findings: findings(), CanTryContainer: true},
 	}
 	TryContainers(t.Context(), reports, func(_ context.Context, node string) (doctor.Report, error) {
-		switch node {
-		case "lost":
+		if node == "lost" {
 			return doctor.Report{}, errors.New("connection reset")
-		case "behind old":
-			return doctor.Report{}, doctor.ErrTooOld
 		}
 		return doctor.Report{Findings: []doctor.Finding{doctor.Found(doctor.Watch, Name, "runc has failed")}}, nil
 	})
-	if got := reports[3].Findings[1]; got.Level != doctor.Note {
-		t.Errorf("through an old node: %+v", got)
-	}
 	for i, want := range []string{"untried; new", "new; runc has failed", "new; cannot tell whether it can start a container: connection reset"} {
 		var texts []string
 		for _, f := range reports[i].Findings {

@@ -23,10 +23,9 @@ func Redeem(ctx context.Context, token access.Login, machines []Machine) (*Login
 		account, err := client.Login(ctx, token)
 		return &Login{Account: account}, err
 	}
-	direct := token.Addresses
 	token.Addresses = destinationsOf(machines)
 	account, err := client.LoginThrough(ctx, token, dialDestination)
-	account.Addresses = direct // for a client of version 0.4 that reads the file
+	account.Addresses = nil // Machines replaces them
 	return &Login{Account: account, Machines: machines}, err
 }
 

@@ -6,10 +6,6 @@
 //   - Each problem is in exactly one group, and keeps its severity.
 //   - A problem is a consequence only if its field CausedBy names a problem in the list.
 //
-// # Limits
-//
-// Nodes before version 0.8 do not set CausedBy, so each of their problems stands alone.
-//
 // # Tests
 //
 // The tests are in package view, so that they use real problems: see view/testdata/consequences.txt.

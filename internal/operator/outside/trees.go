@@ -21,7 +21,7 @@ type Cluster interface {
 type Warning struct{ Text, Remedy string }
 
 // CheckTrees asks the nodes about the obstacles that affect some trees. The warnings are only advice, so it skips nodes that
-// do not answer, are too old, or refuse the caller.
+// do not answer, or that refuse the caller.
 func CheckTrees(ctx context.Context, cluster Cluster, trees []tree.Spec) (warnings []Warning) {
 	children := childrenByCheck(trees)
 	if len(children) == 0 {

@@ -187,8 +187,6 @@ func exportableVolume(v fsm.View, name string) (_ fsm.Volume, maxPause time.Dura
 	for _, path := range volume.Users {
 		switch set, hasBackup := v.BackupSetOf(name); {
 		case v.Where()[path] == "":
-		case v.Level() < fsm.TypeBackup.NeedsLevel().Level:
-			return fsm.Volume{}, 0, message.Refuse(tree.ErrRefused, "volume.in-use", message.Plain(name), message.Plain(path))
 		case hasBackup:
 			maxPause = set.Settings.MaxPause
 		default:

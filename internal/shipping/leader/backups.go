@@ -25,15 +25,12 @@ type backupState struct {
 	restores []fsm.Restore
 	sets     []fsm.BackupSet
 	secrets  []fsm.Sealed // nil unless there are sets or restores
-	// recordsRepositories is set from level 4 on.
-	recordsRepositories bool
 	// restoredSnapshots is plan.Repository.Restored. isSame ignores it, because each run changes the jobs.
 	restoredSnapshots []string
 }
 
 func readBackups(v fsm.View) backupState {
 	b := backupState{copies: v.BackupCopies(), jobs: v.BackupJobs(), restores: v.Restores(), sets: v.BackupSets()}
-	b.recordsRepositories = v.Level() >= fsm.BackupStop.NeedsLevel().Level
 	for _, r := range b.restores {
 		if !r.Ended || r.KeptUntil > v.Clock() {
 			b.restoredSnapshots = append(b.restoredSnapshots, r.Snapshots...)
@@ -47,7 +44,7 @@ func readBackups(v fsm.View) backupState {
 
 func (b *backupState) isSame(other *backupState) bool {
 	sameRecords := isSameSlice(b.copies, other.copies) && isSameSlice(b.jobs, other.jobs) && isSameSlice(b.restores, other.restores)
-	return sameRecords && b.recordsRepositories == other.recordsRepositories && isSameSlice(b.sets, other.sets) && isSameSlice(b.secrets, other.secrets)
+	return sameRecords && isSameSlice(b.sets, other.sets) && isSameSlice(b.secrets, other.secrets)
 }
 
 // activeRun is a run that has nodes, with the settings of its set.
@@ -123,9 +120,7 @@ func (b *backupState) repositoryFor(run activeRun, unseal Unsealer) *plan.Reposi
 	if copies := b.copiesOf(run); len(copies) > 0 {
 		r.At = copies[0].At
 	}
-	if b.recordsRepositories {
-		r.Task = volumestatus.RepositoryTask(b.jobs, run.job, run.BackupRun, run.settings)
-	}
+	r.Task = volumestatus.RepositoryTask(b.jobs, run.job, run.BackupRun, run.settings)
 	return &r
 }
 

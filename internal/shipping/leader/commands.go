@@ -30,7 +30,7 @@ func (t *term) isHeldByCommand(s *situation, transfer fsm.Transfer) bool {
 	})
 }
 
-// fetchVolumesOfCommands returns nothing if the node is too old to know, or does not answer in time.
+// fetchVolumesOfCommands returns nothing if the node has no store, or does not answer in time.
 func (t *term) fetchVolumesOfCommands(node string) []string {
 	ctx, cancel := context.WithTimeout(t.ctx, unreachableAfter)
 	defer cancel()

@@ -19,9 +19,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// shippingLevel is the first level that has files and volumes.
-const shippingLevel = 2
-
 // Cluster is the part of package cluster that a Coordinator uses; *cluster.Node implements it.
 type Cluster interface {
 	Machine() *fsm.Machine
@@ -183,11 +180,6 @@ func (c *Coordinator) leadingTerm() (*term, error) {
 	t := c.current.Load()
 	if t == nil || t.ctx.Err() != nil {
 		return nil, cluster.ErrNotLeader
-	}
-	var level int
-	c.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
-	if level < shippingLevel {
-		return nil, refusalf("files and volumes need level %d, and the cluster is at level %d; upgrade all nodes first", shippingLevel, level)
 	}
 	return t, nil
 }

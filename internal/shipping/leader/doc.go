@@ -1,4 +1,4 @@
-// Package leader is the leader's side of shipped files and volumes. While a node leads a cluster at level 2, its
+// Package leader is the leader's side of shipped files and volumes. While a node leads a cluster, its
 // Coordinator sends each node's store a plan, and collects the reports of the stores. Neither is in the log, so a new
 // leader starts from the replicated state and asks the stores again.
 //

@@ -25,7 +25,7 @@ type fixture struct {
 func newFixture(t *testing.T, nodes int) *fixture {
 	f := &fixture{State: statetest.New(t), stores: make(map[string]*status)}
 	f.scanner = newScanner(f.M)
-	f.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: shippingLevel}})
+	f.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	for i := range nodes {
 		id := fmt.Sprint("n", i+1)
 		f.Node(id, nil)

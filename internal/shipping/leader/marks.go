@@ -33,9 +33,6 @@ func (t *term) recordMarks() {
 // unrecordedMarks returns the reported marks that are higher than those in the state, one for each volume at most. Only
 // the report of a volume's home counts.
 func unrecordedMarks(s *situation) []fsm.VolumeMark {
-	if !s.volumes.recordsMarks {
-		return nil
-	}
 	marks := make(map[string]fsm.VolumeMark)
 	for node, st := range s.stores {
 		if st.report == nil {

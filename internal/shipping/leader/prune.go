@@ -34,12 +34,9 @@ func (c *Coordinator) Prune(ctx context.Context, name, by string) (dropped []int
 // listPrunable returns the revisions that Prune would give up.
 func (c *Coordinator) listPrunable(s *situation, name string) (old []oldRevision, err error) {
 	c.cfg.Cluster.Machine().View(func(v fsm.View) {
-		switch t := v.Tree(name); {
-		case t == nil:
+		if t := v.Tree(name); t == nil {
 			err = fmt.Errorf("%w %q", fsm.ErrUnknownTree, name)
-		case v.Level() < dropLevel:
-			err = refusalf("giving up revisions needs level %d; finish the upgrade of all nodes first", dropLevel)
-		default:
+		} else {
 			old = s.listOldRevisions(name, t.Versions(), nil)
 		}
 	})

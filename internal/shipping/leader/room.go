@@ -20,8 +20,6 @@ import (
 // This file gives up old revisions to make room for a deploy.
 
 const (
-	// dropLevel is the first level at which the log can drop a revision.
-	dropLevel = 5
 	// A store that does not answer in time counts as having room. An exact answer may need a walk through all revisions.
 	estimateTimeout = 3 * time.Second
 	measureTimeout  = 30 * time.Second
@@ -64,30 +62,23 @@ func (c *Coordinator) MakeRoom(ctx context.Context, d Deploy) (answer fileapi.Ro
 		t.awaitReleases(ctx)
 	}
 	var versions []supervisor.Version
-	var canDrop bool
 	c.cfg.Cluster.Machine().View(func(v fsm.View) {
 		if current := v.Tree(d.Spec.Name); current != nil {
-			versions, canDrop = current.Versions(), v.Level() >= dropLevel
+			versions = current.Versions()
 		}
 	})
 	programs := programsOf(d.Spec)
 	r := roomSurvey{situation: t.refresh().situation, deploy: d, next: &stagedSpec{tree: d.Spec.Name, programs: programs, folders: foldersOf(programs)}}
-	old := r.listOldRevisions(d.Spec.Name, versions, r.next.folders)
-	var offered []oldRevision
-	if canDrop {
-		offered = old
-	}
+	offered := r.listOldRevisions(d.Spec.Name, versions, r.next.folders)
 	if err := r.askStores(ctx, c, offered); err != nil {
 		return answer, err
 	}
 	if blockers := r.listBlockers(); len(blockers) > 0 {
-		upgraded := r
-		upgradeHelps := len(offered) < len(old) && upgraded.askStores(ctx, c, old) == nil && len(upgraded.listBlockers()) == 0
 		pruning := r.advisePruning(ctx, c, blockers, offered)
 		if !d.DryRun {
 			t.discardUploads(ctx, &r)
 		}
-		return answer, r.describeRefusal(blockers, upgradeHelps, pruning)
+		return answer, r.describeRefusal(blockers, pruning)
 	}
 	answer = r.chooseRevisions(offered)
 	if d.DryRun || len(answer.Dropped) == 0 {

@@ -11,7 +11,7 @@ import (
 )
 
 // describeRefusal says what uses the disks of the blocking nodes, and what would let the deploy succeed.
-func (r *roomSurvey) describeRefusal(blockers []string, upgradeHelps bool, pruning string) error {
+func (r *roomSurvey) describeRefusal(blockers []string, pruning string) error {
 	var nodes []string
 	for _, id := range blockers {
 		nodes = append(nodes, r.describeLack(id))
@@ -19,9 +19,6 @@ func (r *roomSurvey) describeRefusal(blockers []string, upgradeHelps bool, pruni
 	advice := []string{"free disk space there"}
 	if pruning != "" {
 		advice = append(advice, pruning)
-	}
-	if upgradeHelps {
-		advice = append(advice, "upgrade all nodes so that old revisions can give way")
 	}
 	onlyLeaderBlocks := slices.Equal(blockers, []string{r.self}) && r.hasMajority() && len(r.foldersBesideVolumes(r.self)) == 0
 	if onlyLeaderBlocks && r.deploy.VisibleTree == "" {

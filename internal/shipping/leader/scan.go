@@ -22,7 +22,6 @@ type scanner struct {
 
 	// These are as of the last scan.
 	index, generation uint64
-	level             int
 	roster            *fsm.Roster
 	volumes           *volumeState
 	trees             map[string]*treeCache
@@ -110,12 +109,6 @@ func (s *scanner) scan(staged map[string]bool) {
 
 // readChanges reads the nodes and the volumes, and returns the specs of the trees that are new or were edited.
 func (s *scanner) readChanges(v fsm.View) (edited []retainedSpecs) {
-	s.level = v.Level()
-	if s.level < shippingLevel {
-		s.generation = 0
-		s.forgetTrees(func(string) bool { return true })
-		return nil
-	}
 	if v.Index() == s.index && v.Generation() == s.generation {
 		return nil
 	}

@@ -129,9 +129,6 @@ func (t *term) refresh() *published {
 		stagedTrees[spec.tree] = true
 	}
 	t.scanner.scan(stagedTrees)
-	if t.scanner.level < shippingLevel {
-		return previous
-	}
 	statusChanged := t.statusChanged.Swap(false)
 	s := t.readSituation(previous.situation, staged, statusChanged)
 	samePlans := s.generation == previous.generation && s.givesSameFolderPlans(previous.situation)

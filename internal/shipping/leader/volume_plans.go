@@ -18,8 +18,6 @@ type volumeState struct {
 	transfers []fsm.Transfer
 	removed   []fsm.RemovedVolume
 	last      uint64
-	// recordsMarks is set from level 3 on.
-	recordsMarks bool
 	// programs has the programs of the children whose volumes a move or a restore takes, by the generation of the transfer.
 	programs map[uint64][]*tree.Program
 	backups  backupState
@@ -28,10 +26,9 @@ type volumeState struct {
 // readVolumes returns the current state of volumes. It returns previous if nothing has changed.
 func readVolumes(v fsm.View, previous *volumeState) *volumeState {
 	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
-	s.recordsMarks = v.Level() >= fsm.VolumeMarks.NeedsLevel().Level
 	s.backups = readBackups(v)
 	sameLists := s.backups.isSame(&previous.backups) && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
-	if sameLists && s.recordsMarks == previous.recordsMarks && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
+	if sameLists && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
 		return previous
 	}
 	return new(s)
@@ -122,7 +119,7 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) 
 	for _, v := range s.volumes {
 		p.All = append(p.All, volumeFor(node, v))
 		p.IsStandby = p.IsStandby || v.Mirror.HasImage() && v.Mirror.Standby == node
-		p.RecordsMarks = p.RecordsMarks || s.recordsMarks && v.Home == node
+		p.RecordsMarks = p.RecordsMarks || v.Home == node
 		if volumestatus.AvailabilityOn(roster.Node(v.Home)) != volumestatus.Available {
 			p.HomeIsDown = append(p.HomeIsDown, v.Name)
 		}

@@ -52,7 +52,7 @@ type Request struct {
 	ChecksAll bool `cbor:"2,keyasint,omitempty" level:"4" key:"--check"`
 }
 
-// Task says what a node must do besides storing a backup. It is zero if the cluster's level is too low to record a State.
+// Task says what a node must do besides storing a backup.
 type Task struct {
 	// Address is for the State that the node reports.
 	Address string `cbor:"address,omitempty"`

@@ -47,7 +47,7 @@ func (c *Client) NoteVolumeUse(ctx context.Context, paths []string, awaitMarks b
 	return c.postOnly(ctx, pathVolumeUse, bytes.NewReader(data))
 }
 
-// VolumesOfCommands returns Node.VolumesOfCommands. A store before version 0.7 answers with ErrNotFound.
+// VolumesOfCommands returns Node.VolumesOfCommands.
 func (c *Client) VolumesOfCommands(ctx context.Context) ([]string, error) {
 	return postForAnswer[[]string](ctx, c, pathCommands, nil)
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/image"
 )
@@ -73,10 +72,6 @@ func (d *Deploy) previewUse(ctx context.Context, t *treeFile, u folderUse, old s
 	}
 	err = Retry(ctx, func() (_ bool, err error) {
 		p.FilesPreview, err = sendManifest[fileapi.FilesPreview](ctx, d.remoteOf(t), u.local.Manifest, req)
-		if oldnode.LacksQueryParameter(err) {
-			req.query.Del("ignore_room")
-			p.FilesPreview, err = sendManifest[fileapi.FilesPreview](ctx, d.remoteOf(t), u.local.Manifest, req)
-		}
 		return false, err
 	})
 	if u.image != "" {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/internal/operator/releasedtext"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
@@ -24,9 +23,6 @@ const (
 	// maxAnswerBytes limits a JSON answer.
 	maxAnswerBytes = 64 << 20
 )
-
-// errOldNode means that a node does not have a route.
-var errOldNode = errors.New("`files` needs level 2, but a node runs an older version of selfware; upgrade all nodes first, see `selfware-node upgrade --help`")
 
 // Remote calls the routes for the files of one tree.
 type Remote struct {
@@ -54,8 +50,6 @@ func (r Remote) sendRequest(ctx context.Context, req request) (io.ReadCloser, er
 	switch {
 	case err == nil:
 		return body, nil
-	case oldnode.LacksRoute(err):
-		return nil, errOldNode
 	case answered && !isTemporaryCode(p.Code):
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package upload
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -80,9 +79,6 @@ func (d *Deploy) askForRoom(ctx context.Context, t *treeFile, route string) (roo
 			room, err = requestJSON[fileapi.RoomAnswer](ctx, d.remoteOf(t), req)
 			return false, err
 		})
-		if errors.Is(err, errOldNode) { // before version 0.6, no revision gives way
-			return room, nil
-		}
 		if err != nil || len(room.Short) == 0 {
 			return room, err
 		}
@@ -126,8 +122,5 @@ func (d *Deploy) warnOfDropped(t *treeFile, room fileapi.RoomAnswer, verb string
 // Prune gives up the old revisions whose files take room, and returns their numbers.
 func (r Remote) Prune(ctx context.Context) ([]int, error) {
 	room, err := requestJSON[fileapi.RoomAnswer](ctx, r, request{method: http.MethodPost, route: "/prune"})
-	if errors.Is(err, errOldNode) {
-		return nil, errors.New("cannot give up revisions: that needs version 0.7; upgrade the nodes first")
-	}
 	return room.Dropped, err
 }

@@ -232,12 +232,6 @@ func (j *job) storeInRepository() {
 	if err == nil {
 		j.m.cfg.InBackground(func() { found, err = j.m.resticFor(*repository).Store(j.ctx, sources) })
 	}
-	if repository.Task.Address == "" { // the leader cannot record what was found
-		if fault := cmp.Or(found.Unreadable, found.NotExpired); err == nil && fault != "" && !found.IsAppendOnly {
-			err = errors.New("the backup is stored, but expired snapshots stay: " + fault)
-		}
-		found = repostate.State{}
-	}
 	if err != nil {
 		j.updateReport(func(r *plan.TransferReport) { r.IsOtherRepository = errors.Is(err, restic.ErrOtherRepository) })
 		j.reportResult(err)

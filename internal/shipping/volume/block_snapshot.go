@@ -49,7 +49,7 @@ func (m *Manager) captureVolumes(ctx context.Context, t plan.Transfer, earlier m
 	instant, err := m.takeDevicesFrozen(ctx, t, s.devices)
 	for i, v := range t.Volumes {
 		if err == nil {
-			s.volumes[v.Name] = &scanResult{final: true, full: true, settled: earlier[v.Name].settled, device: s.devices[i]}
+			s.volumes[v.Name] = &scanResult{final: true, settled: earlier[v.Name].settled, device: s.devices[i]}
 			err = m.scanDevice(ctx, s.volumes[v.Name])
 			err = cmp.Or(s.devices[i].Check(ctx), err)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 )
 
-// runWithMarks runs a test at level 3, with a volume on node a.
+// runWithMarks runs a test with a volume on node a, whose marks are recorded.
 func runWithMarks(t *testing.T, test func(c *testCluster)) {
 	runCluster(t, func(c *testCluster) {
 		c.recordsMarks = true
@@ -144,18 +144,6 @@ func TestMarkStaysOneAheadOfTheLogAtMost(t *testing.T) {
 		c.publish()
 		if !c.recordMark() || c.recordMark() || c.volume.Mark != 2 {
 			c.Fatalf("the recorded mark is %d, want 2", c.volume.Mark)
-		}
-	})
-}
-
-func TestStampHasNoMarkBelowLevel3(t *testing.T) {
-	runCluster(t, func(c *testCluster) {
-		c.create(c.a)
-		c.a.m.NoteUse([]string{c.a.data()})
-		c.pass(2 * markEvery)
-		c.a.m.AwaitMarks(c.Context())
-		if s, err := readStamp(homeDir(c.a.place.Store, pgdata)); err != nil || s.Mark != 0 {
-			c.Fatalf("the stamp is %+v (%v)", s, err)
 		}
 	})
 }

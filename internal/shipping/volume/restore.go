@@ -197,7 +197,7 @@ func (m *Manager) serveSnapshots(w http.ResponseWriter, r request) error {
 		return err
 	}
 	answer := json.NewEncoder(w)
-	return cmp.Or(answer.Encode(backups), answer.Encode(unreadable)) // version 0.4 sends and reads only the first value
+	return cmp.Or(answer.Encode(backups), answer.Encode(unreadable))
 }
 
 // SnapshotsPath is the path of the request that ListSnapshots sends.

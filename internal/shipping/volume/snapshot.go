@@ -245,7 +245,7 @@ func (m *Manager) captureWithin(ctx context.Context, limit time.Duration, t plan
 	}
 	s, space := &snapshot{dir: dir, volumes: make(map[string]*scanResult)}, &spaceGuard{free: m.cfg.Free}
 	for _, v := range t.Volumes {
-		result := &scanResult{final: true, full: true, settled: earlier[v.Name].settled, captured: make(map[string]string)}
+		result := &scanResult{final: true, settled: earlier[v.Name].settled, captured: make(map[string]string)}
 		walk := &scanner{live: live, earlier: earlier[v.Name].settled, entries: make([]folder.Entry, 0, len(earlier[v.Name].manifest.Entries))}
 		walk.capture = func(f *os.File, e folder.Entry) error {
 			defer f.Close()

@@ -22,8 +22,8 @@ import (
 
 // This file has the source's side of a move. In each pass the target asks for a manifest, and then for blocks of it.
 //
-// If the request for a manifest has full=true, the answer begins with a line that has a scanHeader, and the
-// manifest has pipes and devices. Version 0.3 neither sends that parameter nor respects it.
+// The answer to a request for a manifest begins with a line that has a scanHeader. A source of version 0.8 sends that line,
+// and pipes and devices, only if the request has full=true.
 
 // sourcePlanTimeout is how long the source waits for the plan that allows a request. The target then asks again.
 const sourcePlanTimeout = 2 * time.Second
@@ -36,12 +36,12 @@ type scanKey struct {
 // scanResult is the latest scan of an outgoing volume. It is never modified.
 type scanResult struct {
 	// id is the target's name for the scan.
-	id          string
-	final, full bool
-	manifest    *folder.Manifest
-	encoded     []byte // the manifest, as it is sent
-	settled     map[inode]settledFile
-	header      scanHeader
+	id       string
+	final    bool
+	manifest *folder.Manifest
+	encoded  []byte // the manifest, as it is sent
+	settled  map[inode]settledFile
+	header   scanHeader
 	// took is how long the scan took, and unsettledBytes is scanner.unsettledBytes.
 	took           time.Duration
 	unsettledBytes int64
@@ -58,7 +58,7 @@ type scanResult struct {
 type scanHeader struct {
 	ownerRecord
 	Instant plan.Instant `json:"instant,omitzero"`
-	// Allocated, for a move, is the result of findAllocatedFiles. Version 0.5 neither sends nor reads it.
+	// Allocated, for a move, is the result of findAllocatedFiles.
 	Allocated folder.BlockSet `json:"allocated,omitzero"`
 }
 
@@ -82,7 +82,7 @@ func (m *Manager) outgoingVolume(r request, final bool) (plan.Volume, plan.Trans
 }
 
 func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
-	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.final, full: r.URL.Query().Get("full") == "true"}
+	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.final}
 	v, t, err := m.outgoingVolume(r, result.final)
 	if err != nil {
 		return err
@@ -94,10 +94,8 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 		if err := m.scanOutgoing(r.Context(), v, t, result); err != nil {
 			return err
 		}
-		if result.full {
-			if err := json.NewEncoder(out).Encode(result.header); err != nil {
-				return err
-			}
+		if err := json.NewEncoder(out).Encode(result.header); err != nil {
+			return err
 		}
 		_, err := out.Write(result.encoded)
 		return err
@@ -164,9 +162,6 @@ func (m *Manager) scanVolume(ctx context.Context, v plan.Volume, t plan.Transfer
 	result.settled, result.took, result.unsettledBytes = s.settled, time.Since(start), s.unsettledBytes
 	if t.Kind == plan.Backup && s.hasNewSettled {
 		m.saveSettled(v, result)
-	}
-	if !result.full {
-		removeEntries(result.manifest, folder.Kind.IsSpecial)
 	}
 	if t.Kind == plan.Move {
 		result.header.Allocated = findAllocatedFiles(dir, result.manifest)

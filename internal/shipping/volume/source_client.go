@@ -60,12 +60,11 @@ func (s *sourceClient) fetchManifest(ctx context.Context, name string, final boo
 		return scan, err
 	}
 	var header scanHeader
-	if line, rest, _ := bytes.Cut(encoded, []byte("\n")); bytes.HasPrefix(line, []byte("{")) {
-		if len(line) > maxRecordBytes || json.Unmarshal(line, &header) != nil {
-			return scan, errors.New("the source has sent an invalid record of the volume's owners")
-		}
-		scan.record, scan.instant, encoded = header.ownerRecord, header.Instant, rest
+	line, encoded, _ := bytes.Cut(encoded, []byte("\n"))
+	if len(line) > maxRecordBytes || json.Unmarshal(line, &header) != nil {
+		return scan, errors.New("the source has sent an invalid record of the volume's owners")
 	}
+	scan.record, scan.instant = header.ownerRecord, header.Instant
 	scan.manifest, err = folder.Decode(encoded)
 	if err != nil {
 		return scan, err

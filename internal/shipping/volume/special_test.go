@@ -2,15 +2,11 @@ package volume
 
 import (
 	"errors"
-	"io"
-	"net/http"
 	"os"
 	"slices"
 	"testing"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/selfware/selfware/internal/shipping/folder"
 )
 
 func TestOnlyAMoveFromAWorkerNodeDropsPrivileges(t *testing.T) {
@@ -45,23 +41,6 @@ func TestOnlyAMoveFromAWorkerNodeDropsPrivileges(t *testing.T) {
 		c.must(err)
 		if names := listNames(c.a.data()); !slices.Equal(names, []string{"late", "pipe", "shared", "tool"}) || statOf(info).Mode&0o7777 != 0o3777 {
 			c.Errorf("the volume has %q, and the shared folder has the mode %v", names, info.Mode())
-		}
-	})
-}
-
-func TestOlderTargetGetsAManifestThatItCanRead(t *testing.T) {
-	runCluster(t, func(c *testCluster) {
-		c.create(c.a)
-		c.writeVariety()
-		c.precopy()
-		body, err := callStore(c.Context(), c.a.client("b"), http.MethodPost, addressOf("http://a", "manifest", pgdata, c.last), nil)
-		c.must(err)
-		encoded, err := io.ReadAll(&frameReader{ReadCloser: body})
-		c.must(errors.Join(err, body.Close()))
-		m, err := folder.Decode(encoded)
-		c.must(err)
-		if i := slices.IndexFunc(m.Entries, func(e folder.Entry) bool { return e.Kind > folder.HardLink }); i >= 0 {
-			c.Errorf("version 0.3 cannot read %+v", m.Entries[i])
 		}
 	})
 }

@@ -100,7 +100,7 @@ func TestVersionToCome(t *testing.T) {
 	m.upgrade(order[2], coming)
 	m.refused(coming, noted, `"note" needs level`)
 	m.finish(coming, next)
-	events := m.CLI("events", "--since", "0", "--data", m.Nodes[0].Dir)
+	events := m.CLI("events", "--after-index", "0", "--data", m.Nodes[0].Dir)
 	if !strings.Contains(events, "has another agent") || strings.Contains(events, "has restarted") {
 		t.Errorf("the events do not have the words of the build that reads them:\n%s", events)
 	}

@@ -57,7 +57,7 @@ type Peer struct {
 	ID      string `cbor:"id"`
 	Name    string `cbor:"name"`
 	Address string `cbor:"address"` // of its cluster port
-	// Worker is set for a worker node. A leader of version 0.3 never sets it.
+	// Worker is set for a worker node.
 	Worker bool `cbor:"worker,omitempty"`
 }
 
@@ -87,7 +87,7 @@ type Volumes struct {
 	LastGeneration uint64     `cbor:"last_generation,omitempty"`
 	Incoming       []Transfer `cbor:"incoming,omitempty"`
 	Outgoing       []Transfer `cbor:"outgoing,omitempty"`
-	// RecordsMarks is set if the node has volumes, and the cluster's level lets the leader record Copy.Mark.
+	// RecordsMarks is set if the node has volumes, whose Copy.Mark the leader records.
 	RecordsMarks bool `cbor:"records_marks,omitempty"`
 	// Backups are the backups that the node must keep. The Generation of each is its fsm.BackupCopy.Number.
 	Backups []Volume `cbor:"backups,omitempty"`
@@ -142,7 +142,7 @@ type Transfer struct {
 
 	// MaxPause, for a backup, is how long the source may freeze the users of the volumes.
 	MaxPause time.Duration `cbor:"max_pause,omitempty"`
-	// Began, for a backup, is when its run began. A leader before version 0.6 does not set it.
+	// Began, for a backup, is when its run began.
 	Began tree.WallTime `cbor:"began,omitempty"`
 	// Recorded is set once the copies of a backup are in Volumes.Backups.
 	Recorded bool `cbor:"recorded,omitempty"`
@@ -170,7 +170,7 @@ type Repository struct {
 	Fault string `cbor:"fault,omitempty" json:"fault,omitempty"`
 	// MayBeMissing makes a list of snapshots empty if the repository does not exist. Otherwise that is an error.
 	MayBeMissing bool `cbor:"-" json:"may_be_missing,omitempty"`
-	// Task and At are for storing a backup. At is its instant as the log has it; a leader of version 0.4 sets neither.
+	// Task and At are for storing a backup. At is its instant as the log has it.
 	Task repostate.Task `cbor:"task,omitzero" json:"-"`
 	At   tree.WallTime  `cbor:"at,omitempty" json:"-"`
 }
