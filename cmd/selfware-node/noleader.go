@@ -81,9 +81,10 @@ func showLastKnown(c *cli.Context, cl *client.Client, cause error, run func(*cli
 // node turns out to be too old, it ends the command instead. Call stop when the command has sent its last request.
 func explainWaitForLeader(c *cli.Context, cl *client.Client) (stop func()) {
 	ownsScreen := c.Command.Name == "top"
-	if ownsScreen || c.Bool("stale") || c.Bool("json") && !isTerminal(os.Stderr) {
+	if ownsScreen || c.Bool("stale") {
 		return func() {}
 	}
+	isSilent := c.Bool("json") && !isTerminal(os.Stderr)
 	ctx, cancel := context.WithCancel(c.Context)
 	late := time.NewTimer(leaderPatience)
 	late.Stop()
@@ -106,7 +107,7 @@ func explainWaitForLeader(c *cli.Context, cl *client.Client) (stop func()) {
 				endCommand(err)
 				return
 			}
-			if err == nil && h.Leader == "" {
+			if err == nil && h.Leader == "" && !isSilent {
 				fmt.Fprintln(c.App.ErrWriter, "no leader at the moment: waiting for one, which needs a majority of the voters")
 				return
 			}

@@ -138,7 +138,7 @@ func TestOldNodeWithoutALeaderIsRefusedSoon(t *testing.T) {
 		}
 	}))
 	defer srv.Close()
-	r := runBinary(t, ".", "", "secret", "list", "--api", srv.URL)
+	r := runBinary(t, ".", "", "secret", "list", "--json", "--api", srv.URL)
 	if r.code != exitFailed || !strings.HasPrefix(r.err, "selfware-node: the node at "+srv.URL+" runs version 0.7, and version 0.9") {
 		t.Errorf("got %+v", r)
 	}
