@@ -263,7 +263,7 @@ func TestHomeWithHungDiskLosesItsLeaseUntilItsWorkerHasMoved(t *testing.T) {
 			}
 		})
 	}
-	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: record.FaultLevel}})
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 4}})
 	c.changeHost(record.Host{Node: "n1", Key: "key", Fault: "it hangs"})
 	expectHoldUp(false)
 	for _, name := range databaseVolumes {

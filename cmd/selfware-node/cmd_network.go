@@ -52,7 +52,7 @@ func showNetwork(c *cli.Context, cl *client.Client) error {
 	case c.Bool("json"):
 		return printJSON(c, network)
 	case network.Range == "":
-		fmt.Fprintln(c.App.Writer, "The cluster has no range yet. When a container starts at level 3, it chooses a range that no node has a route to.")
+		fmt.Fprintln(c.App.Writer, "The cluster has no range yet. When a container starts, it chooses a range that no node has a route to.")
 	default:
 		fmt.Fprintf(c.App.Writer, "Containers get their addresses from %s, which has room for %d nodes.\n", network.Range, network.MaxNodes)
 	}

@@ -1,7 +1,7 @@
 package record
 
 // EarlyCopy says how far the home has come with the part of a conversion during which the workers still run. The Phase is Plain
-// or Active meanwhile. It is used from level 4 on.
+// or Active meanwhile.
 type EarlyCopy string
 
 // The values of EarlyCopy.

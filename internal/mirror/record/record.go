@@ -2,9 +2,6 @@ package record
 
 import "time"
 
-// FaultLevel is the first level at which the state has the faults of hosts, and at which a kept copy can be promoted.
-const FaultLevel = 4
-
 // Phase says where the data of a volume is.
 type Phase string
 

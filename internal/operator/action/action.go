@@ -123,7 +123,7 @@ func (r Request) Encode() (path string, body []byte) {
 	return path, body
 }
 
-// Client is the part of *client.Client that Send uses. Done is api.Done, which this package cannot import.
+// Client is the part of *client.Client that Send uses. Done is apitype.Done, which this package cannot import.
 type Client[Done any] interface {
 	Verb(ctx context.Context, verb, path, to string) (Done, error)
 	VerbGroup(ctx context.Context, verb, path, to string) (Done, error)

@@ -1,8 +1,5 @@
 package audit
 
-// Level is the first level at which the log can have an Entry.
-const Level = 7
-
 // Action is what an operator has asked for. Its numbers are in the log, and must not change.
 type Action uint8
 

@@ -44,7 +44,7 @@ const (
 	File
 	Symlink
 	HardLink
-	// Only the manifest of a volume may have these kinds. Version 0.3 does not know them.
+	// Only the manifest of a volume may have these kinds.
 	Pipe
 	CharDevice
 	BlockDevice
