@@ -68,7 +68,7 @@ func (a *app) initNode(c *cli.Context) error {
 const maxSuggestedAddresses = 3
 
 // printJoinInstructions prints how other nodes join the first node. Scripts may parse this, so if other
-// machines can reach the node, the output to a pipe is the same as in release 042555e. The token is a
+// machines can reach the node, the output to a pipe has a fixed format. The token is a
 // secret, however, and is kept out of persistent logs such as those of a service or a container.
 func printJoinInstructions(c *cli.Context, dir, token string, s node.Settings) {
 	w, person := c.App.Writer, isTerminal(os.Stdout)

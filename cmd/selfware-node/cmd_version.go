@@ -12,7 +12,7 @@ import (
 // buildInfo is the output of `version --json`.
 type buildInfo struct {
 	Go      string `json:"go"`
-	Level   int    `json:"level"` // the highest cluster level that the binary supports; versions 0.1 and 0.2 omit it
+	Level   int    `json:"level"` // the highest cluster level that the binary supports
 	Version string `json:"version"`
 }
 

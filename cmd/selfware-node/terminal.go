@@ -94,7 +94,7 @@ func errorText(err error) string {
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
 
 // shouldPrompt reports whether a person typed the command, and should be asked before something that
-// cannot be undone. Scripts written for 042555e expect no prompts except those of recover, restore and
+// cannot be undone. Scripts get no prompts except those of recover, restore and
 // upgrade --finish.
 func shouldPrompt(c *cli.Context) bool {
 	return !c.Bool("yes") && isTerminal(os.Stdin) && isTerminal(os.Stdout)

@@ -19,8 +19,8 @@ type Style struct {
 	Color bool
 	// Now is the present time, for ages.
 	Now time.Time
-	// Person is true if the output is for a person. Otherwise it is for a program that expects the
-	// format of release 042555e.
+	// Person is true if the output is for a person. Otherwise it is for a program that expects a
+	// fixed format.
 	Person bool
 	// Dates says where decisions and events show their date and zone.
 	Dates Dates
@@ -34,7 +34,7 @@ const (
 	NoDates Dates = iota
 	// DatesFirst puts date and zone at the start of the line, for people.
 	DatesFirst
-	// DatesLast leaves each line as it was in release 042555e, for scripts, and appends date and zone.
+	// DatesLast keeps the fixed format of each line, for scripts, and appends date and zone.
 	DatesLast
 )
 

@@ -123,8 +123,8 @@ func checkIntervals(w scopedWorker) string {
 	return ""
 }
 
-// checkHealthURLs refuses a health check of the API, because a node of version 0.3 or earlier counts its requests as
-// root's. TCP and gRPC checks cannot send a request that the API serves.
+// checkHealthURLs refuses a health check of the API, because the node would send it with its own account, which is
+// usually root. TCP and gRPC checks cannot send a request that the API serves.
 func checkHealthURLs(w scopedWorker) string {
 	apiPort := portOf(w.caller.APIAddress)
 	for _, c := range healthChecksOf(withExpandedURLs(w.Program)) {
