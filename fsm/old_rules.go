@@ -31,8 +31,8 @@ const (
 	// takeoverLevel lets a single worker be scaled.
 	takeoverLevel = 3
 
-	// KeptBackupLevel is the first level at which a restore copies its backup, to any node and into any volume.
-	KeptBackupLevel = 4
+	// keptBackupLevel is the first level at which a restore copies its backup, to any node and into any volume.
+	keptBackupLevel = 4
 	// repositoryLevel brought backup_storing.go.
 	repositoryLevel = 4
 	// earlyCopyLevel brought early copies, record.Mirror.IsNew and Volume.MinMirrorSize.
@@ -68,7 +68,7 @@ func (s *state) oldRulesHashWholeSnapshot() bool { return s.level < messagesLeve
 
 func (s *state) oldRulesLackUndrain() bool { return s.level < admissionLevel }
 
-func (s *state) oldRulesLackKeptBackups() bool      { return s.level < KeptBackupLevel }
+func (s *state) oldRulesLackKeptBackups() bool      { return s.level < keptBackupLevel }
 func (s *state) oldRulesLackEarlierRuns() bool      { return s.level < repositoryLevel }
 func (s *state) oldRulesLackEarlyCopies() bool      { return s.level < earlyCopyLevel }
 func (s *state) oldRulesLackHostFaults() bool       { return s.level < hostFaultLevel }

@@ -42,7 +42,7 @@ func (s *state) isUnknownAtLevel(c *Command) bool {
 		return s.level < networkLevel || s.level < dockerUserLevel && c.Network.DockerUser != nil
 	case TypeBackup:
 		op := c.Backup.Op
-		return s.level < backupLevel || s.level < repositoryLevel && op == BackupStop || s.level < KeptBackupLevel && op == BackupExpire
+		return s.level < backupLevel || s.level < repositoryLevel && op == BackupStop || s.level < keptBackupLevel && op == BackupExpire
 	}
 	return false
 }

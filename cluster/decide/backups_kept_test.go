@@ -12,8 +12,11 @@ import (
 	"github.com/selfware/selfware/link"
 )
 
+// keptBackupLevel is the first level at which a restore keeps its backup.
+const keptBackupLevel = 4
+
 func (c *backupCluster) keepRestoredBackups() *backupCluster {
-	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.KeptBackupLevel}})
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: keptBackupLevel}})
 	return c
 }
 

@@ -361,7 +361,7 @@ func (c *backupCluster) takeRandomStep(rng *rand.Rand) {
 		cmd := copiedCommand(job.Path, *pick(rng, job.Runs()...))
 		cmd.Backup.Op = pick(rng, fsm.BackupCopied, fsm.BackupCopied, fsm.BackupCopied, fsm.BackupStored, fsm.BackupRetry, fsm.BackupFail)
 		_ = c.Try(cmd)
-	case n == 19 && len(copies) > 0 && level >= fsm.KeptBackupLevel:
+	case n == 19 && len(copies) > 0 && level >= keptBackupLevel:
 		_ = c.Try(c.keepingRestoreCommand(pick(rng, copies...)))
 	case n == 19 && len(copies) > 0:
 		_ = c.Try(restoreCommand(copies, pick(rng, copies...).Number))
@@ -375,7 +375,7 @@ func checkBackups(t *testing.T, v fsm.View, before []fsm.BackupCopy) {
 		now, exists := v.BackupOf(fsm.Volume{Name: old.Volume, ID: old.VolumeID})
 		isRestored := slices.ContainsFunc(v.Restores(), func(r fsm.Restore) bool { return r.Copy == old.Number && r.Ended && r.Failure == "" })
 		isListed := slices.ContainsFunc(v.BackupCopies(), func(c fsm.BackupCopy) bool { return c.Name() == old.Name() })
-		if v.Level() >= fsm.KeptBackupLevel && isRestored && !isListed && v.Clock() < 24*time.Hour {
+		if v.Level() >= keptBackupLevel && isRestored && !isListed && v.Clock() < 24*time.Hour {
 			t.Fatalf("P28: the restored copy %+v is gone", old)
 		}
 		if exists && now.Number < old.Number || !exists && !isRestored {
