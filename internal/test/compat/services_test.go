@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -33,7 +34,7 @@ func TestUpgradeWithServices(t *testing.T) {
 	s.notFinished(now, order[0].Name+" runs an older version")
 	s.upgradeUnderLoad(order[0], now)
 	s.raiseLevel(now)
-	s.staysBeside(order[0], old)
+	s.staysBeside(order[0], old, triedAndRolledBack)
 	s.checkServices()
 }
 
@@ -53,7 +54,7 @@ func TestUpgradeWithServicesLeaderFirst(t *testing.T) {
 		}
 	}
 	s.raiseLevel(now)
-	s.turnedAway(old, "start it with a newer selfware-node")
+	s.turnedAway(old, "start the node with version "+release.Name(release.Level))
 	s.checkServices()
 }
 
