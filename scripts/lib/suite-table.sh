@@ -44,7 +44,7 @@ suite lint 1 '' .
 when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer relay keys internal/https internal/mirror internal/test/compat"
 suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
-suite compat/live 11 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
+suite compat/live 15 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
 race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/test/simtest)(/|$)'
 race_tools='/(internal/test|jepsen-lite)/'
 # The suites above run the tests of the documentation too.
