@@ -56,6 +56,7 @@ type leader struct {
 	contacts map[string]*contact // by node id
 	// sessionInfos is the part of contacts that maintainVoters, another goroutine, may read.
 	sessionInfos sync.Map             // node id -> sessionInfo
+	tooOld       sync.Map             // node id -> the level with which it was last refused
 	ordered      map[string]sentOrder // by path: the last order sent
 	pinged       time.Time
 	pings        uint64 // the number of the last ping

@@ -133,7 +133,10 @@ func (l *leader) upgradeStatus(now time.Time) Upgrade {
 // whyBlocksUpgrade returns the reason why a node prevents the next level, or "". held is true if the
 // node supports the level but was upgraded with a hold.
 func (l *leader) whyBlocksUpgrade(n *fsm.Node, u Upgrade) (why string, held bool) {
+	refusedLevel, wasRefused := l.tooOld.Load(n.ID)
 	switch v, here := l.sessionInfo(n.ID); {
+	case !here && wasRefused:
+		return fmt.Sprintf("was refused, because it ran version %s; start it with version %s", release.Name(refusedLevel.(int)), release.Name(release.Level)), false
 	case !here:
 		return fmt.Sprintf("has no session with the leader (%s), so its version is unknown; start it, or remove it with `%s`", n.State, cmdline.Format("leave", n.Name)), false
 	case v.level < u.Next:
@@ -166,12 +169,16 @@ func (l *leader) raiseLevelIfDue(now time.Time) (fsm.Command, bool) {
 func (l *leader) refuseIfTooOld(s *session) bool {
 	level := l.n.level()
 	if s.hello.Level >= level {
+		l.tooOld.Delete(s.hello.Node.ID)
 		return false
 	}
 	// node.AskLeaderForLevel reads "the cluster is at level N", also in the next release.
 	why := fmt.Sprintf("it runs version %s, the leader runs version %s, and the cluster is at level %d: start the node with version %s",
 		release.Name(s.hello.Level), release.Name(release.Level), level, release.Name(release.Level))
 	record, isKnown := nodeRecord(l.n.rep.m, s.hello.Node.ID)
+	if isKnown && s.hello.Level >= 0 { // a negative level only asks for this refusal
+		l.tooOld.Store(record.ID, s.hello.Level)
+	}
 	s.updateOutbox(func(o *outbox) { o.refused, o.left = why, !isKnown || record.NeverStarted() })
 	return true
 }

@@ -164,6 +164,11 @@ func TestTooOldANodeIsRefused(t *testing.T) {
 				t.Errorf("%s got %+v", tt.id, d)
 			}
 		}
+		l.ends["n2"]()
+		pass(time.Minute)
+		if why, _ := n.leading.Load().whyBlocksUpgrade(&fsm.Node{Node: l.self("n2")}, Upgrade{}); !strings.Contains(why, "it ran version 0.7") {
+			t.Errorf("the status says that n2 %s", why)
+		}
 		if _, err := n.findNode("n3"); err == nil {
 			t.Error("the refused newcomer is in the state")
 		}

@@ -57,8 +57,9 @@ type Node struct {
 	self     link.Node
 	boot     bootRecord
 	lineage  lineage.Lineage // includes this start
-	// acceptance is closed when the cluster has accepted this start.
-	acceptance chan struct{}
+	accepted atomic.Bool     // the cluster has accepted this start
+	// followsAgent is true if another agent has already run under this keeper.
+	followsAgent bool
 	// systemdStopTime is how long systemd lets the children take to stop, as a time.Duration. It is 0 if
 	// unknown.
 	systemdStopTime atomic.Int64
@@ -117,9 +118,10 @@ func Open(dir string, c Config) (*Node, error) {
 			os.Exit(1)
 		}
 	}
-	n := &Node{dir: dir, settings: s, keeper: c.Keeper, host: c.host, log: c.Logger.With("node", s.Name), acceptance: make(chan struct{})}
+	n := &Node{dir: dir, settings: s, keeper: c.Keeper, host: c.host, log: c.Logger.With("node", s.Name)}
+	n.followsAgent = c.Keeper != nil && c.Keeper.HasStored(clusterPortName)
 	n.peers = loadPeerList(dir, n.log)
-	if err := n.checkVersionsOfPeers(); err != nil {
+	if err := n.checkVersionsBeforeStart(); err != nil {
 		return nil, err
 	}
 	if err := n.openParts(dir, c); err != nil {

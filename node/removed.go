@@ -61,10 +61,8 @@ func (n *Node) recordRemoval() error {
 	if err != nil {
 		n.log.Warn("cannot note in the data dir that the node was removed", "why", err)
 	}
-	select {
-	case <-n.acceptance:
+	if n.accepted.Load() {
 		return nil
-	default:
-		return e
 	}
+	return e
 }

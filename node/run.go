@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -48,7 +49,7 @@ func (n *Node) partsInStartOrder() []part {
 		{name: "certificates", early: true, run: n.runIssuer},
 		{name: "judge", early: true, run: func(ctx context.Context) error { n.api.JudgeUpdates(ctx); return nil }},
 		{name: "range", early: true, run: func(ctx context.Context) error { n.storeInitialRange(ctx); <-ctx.Done(); return nil }},
-		{name: "versions", early: true, run: n.checkVersionOfLeader},
+		{name: "versions", early: true, run: n.watchVersions},
 		{name: "address", early: true, run: n.watchAddress},
 		{name: "stop time", early: true, run: func(ctx context.Context) error { n.refreshStopTime(ctx); <-ctx.Done(); return nil }},
 	}
@@ -56,8 +57,8 @@ func (n *Node) partsInStartOrder() []part {
 
 // Run runs the node until ctx ends, a part fails, or the keeper wants to replace the agent.
 //
-// If ctx ends, the children stop first, then the agent tells the leader, and then the node leaves
-// gossip. Otherwise the children keep running, and the agent tells the leader that the next agent
+// If ctx ends or a peer is too old, the children stop first, then the agent tells the leader, and then the
+// node leaves gossip. Otherwise the children keep running, and the agent tells the leader that the next agent
 // follows at once. In that case the process must exit when Run returns, because parts that were too slow
 // to end may still be running.
 func (n *Node) Run(ctx context.Context) error {
@@ -65,7 +66,7 @@ func (n *Node) Run(ctx context.Context) error {
 		"cluster_port", n.self.Address, "api", n.self.API)
 	yield := n.reportRunningToKeeper()
 	all := startParts(ctx, n.partsInStartOrder())
-	stay := n.waitForShutdown(ctx, all.ended, yield)
+	stay := n.waitForShutdown(ctx, all, yield)
 	if stay {
 		n.agent.Return()
 		n.runner.Detach()
@@ -82,12 +83,13 @@ func (n *Node) Run(ctx context.Context) error {
 
 // waitForShutdown returns when the node must stop. It reports whether the children keep running for
 // another agent.
-func (n *Node) waitForShutdown(ctx context.Context, ended, yield <-chan struct{}) (stay bool) {
+func (n *Node) waitForShutdown(ctx context.Context, all *partGroup, yield <-chan struct{}) (stay bool) {
 	select {
 	case <-ctx.Done():
 		return false
-	case <-ended:
-		return ctx.Err() == nil && n.keeper != nil // the keeper starts another agent
+	case <-all.ended:
+		_, hasOldPeer := errors.AsType[*release.TooOldError](all.joinedErrors())
+		return ctx.Err() == nil && n.keeper != nil && !hasOldPeer // the keeper starts another agent
 	case <-n.cluster.Left():
 		n.logDeparture()
 		return false

@@ -28,7 +28,7 @@ func (n *Node) recordStart(dir string) error {
 // then on no command may prepare the data dir again. onAccepted also drops the earlier starts from the
 // lineage. If that fails, the list only stays longer than necessary.
 func (n *Node) onAccepted(dir string, fatal func(error)) {
-	close(n.acceptance)
+	n.accepted.Store(true)
 	os.Remove(filepath.Join(dir, removedFile))
 	if n.boot.notJoined {
 		n.boot.notJoined = false

@@ -5,13 +5,19 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/selfware/selfware/internal/operator/peerversion"
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // This version must not run beside one that is older than the previous release. So until a recent leader has accepted it, a
-// node asks the other nodes for their versions before it starts, and asks the leader that accepts it. A leader asks once
-// more before it raises the level of old data (package cluster).
+// node asks the other nodes for their versions: before it starts, and then again and again, because they may start later.
+// If one is too old, this node stops, and leaves the cluster to the others. A leader also asks before it raises the level of
+// old data (package cluster).
+
+// versionPollInterval is shorter than an election, so that a node usually stops before it gets children.
+const versionPollInterval = 250 * time.Millisecond
 
 // versionsCheckedFile records that a recent leader has accepted the node. From then on, an old node can no longer take part
 // in the cluster, so it must not keep this node from starting.
@@ -26,42 +32,50 @@ func (n *Node) checkVersions(ctx context.Context, apiAddrs []string) error {
 	return peerversion.Check(ctx, n.bindDialer(), apiAddrs)
 }
 
-// checkVersionsOfPeers returns an error if a running peer is too old. It writes nothing to the data dir.
-func (n *Node) checkVersionsOfPeers() error {
-	if n.hasCheckedVersions() || n.followsAnotherAgent() { // the lease of adopted children leaves no time to wait
+// checkVersionsBeforeStart returns an error if a running peer is too old. It writes nothing to the data dir.
+func (n *Node) checkVersionsBeforeStart() error {
+	if n.hasCheckedVersions() || n.followsAgent { // the lease of adopted children leaves no time to wait
 		return nil
 	}
-	addrs := peerversion.APIAddrs(n.peers.collectAddresses(func(p peer) string { return p.Cluster }))
-	for _, seed := range n.settings.Seeds {
-		addrs = append(addrs, addPortOffset(seed, 2))
-	}
-	if err := n.checkVersions(context.Background(), addrs); err != nil {
+	if err := n.checkVersions(context.Background(), n.peerAPIAddrs()); err != nil {
 		return fmt.Errorf("cannot start node %s: %w", n.settings.Name, err)
 	}
 	return nil
 }
 
-// followsAnotherAgent reports whether an agent has already run under this keeper.
-func (n *Node) followsAnotherAgent() bool {
-	return n.keeper != nil && n.keeper.HasStored(clusterPortName)
+func (n *Node) peerAPIAddrs() []string {
+	addrs := peerversion.APIAddrs(n.peers.collectAddresses(func(p peer) string { return p.Cluster }))
+	for _, seed := range n.settings.Seeds {
+		addrs = append(addrs, addPortOffset(seed, 2))
+	}
+	return addrs
 }
 
-// checkVersionOfLeader is a part of the node. It fails if the leader that accepts the node is too old, which happens if that
-// leader has started later than this node.
-func (n *Node) checkVersionOfLeader(ctx context.Context) error {
-	select {
-	case <-n.acceptance:
-	case <-ctx.Done():
-		return nil
-	}
-	if _, addr := n.cluster.Leader(); addr != "" && !n.hasCheckedVersions() {
-		if err := n.checkVersions(ctx, peerversion.APIAddrs([]string{addr})); err != nil || ctx.Err() != nil {
+// watchVersions is a part of the node. It fails if a node that is too old has started after this node.
+func (n *Node) watchVersions(ctx context.Context) error {
+	for isDone := n.hasCheckedVersions(); !isDone && ctx.Err() == nil; wait.Sleep(ctx, versionPollInterval) {
+		var addrs []string
+		_, leader := n.cluster.Leader()
+		isDone = n.accepted.Load() && leader != ""
+		switch {
+		case isDone: // a recent leader refuses old nodes itself
+			addrs = peerversion.APIAddrs([]string{leader})
+		case !n.followsAgent:
+			addrs = n.peerAPIAddrs()
+		}
+		if err := n.checkVersions(ctx, addrs); err != nil {
 			return err
 		}
-		if err := writeFileAtomic(filepath.Join(n.dir, versionsCheckedFile), nil, 0o600); err != nil {
-			n.log.Warn("the next start checks the versions of the other nodes again", "why", err)
+		if isDone && ctx.Err() == nil {
+			n.recordCheckedVersions()
 		}
 	}
 	<-ctx.Done()
 	return nil
+}
+
+func (n *Node) recordCheckedVersions() {
+	if err := writeFileAtomic(filepath.Join(n.dir, versionsCheckedFile), nil, 0o600); err != nil {
+		n.log.Warn("the next start checks the versions of the other nodes again", "why", err)
+	}
 }

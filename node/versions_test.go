@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/test/loopback"
 )
@@ -18,13 +19,7 @@ import (
 func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 	l := &lab{t: t, block: loopback.Reserve(t)}
 	oldIP := l.address()
-	lis, err := net.Listen("tcp", oldIP+":7402")
-	if err != nil {
-		t.Fatal(err)
-	}
-	old := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"schema":1,"level":6}`) })}
-	go old.Serve(lis)
-	defer old.Close()
+	serveOldVersion(t, oldIP)
 
 	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}}
 	if _, err := Init(e.Dir, e.Options); err != nil {
@@ -33,7 +28,7 @@ func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(e.Dir, "peers"), []byte(`[{"id":"old","cluster":"`+oldIP+`:7401"}]`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err = Start(t.Context(), e)
+	_, err := Start(t.Context(), e)
 	if _, isTooOld := errors.AsType[*release.TooOldError](err); !isTooOld {
 		t.Fatalf("got %v", err)
 	}
@@ -53,4 +48,32 @@ func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 	if err := n.Close(); err != nil {
 		t.Error(err)
 	}
+}
+
+// TestNodeStopsWhenAnOldPeerStartsLater: otherwise it could win the election, and keep the old nodes from having a leader.
+func TestNodeStopsWhenAnOldPeerStartsLater(t *testing.T) {
+	l := &lab{t: t, block: loopback.Reserve(t)}
+	oldIP := l.address()
+	token := mux.Token{ClusterID: "c-1", Key: mux.NewKey()}
+	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: oldIP, Token: token.Encode()}
+	n, err := Start(t.Context(), e)
+	if err != nil {
+		t.Fatal(err)
+	}
+	serveOldVersion(t, oldIP)
+	<-n.Done()
+	if err := n.Close(); !errors.As(err, new(*release.TooOldError)) {
+		t.Errorf("got %v", err)
+	}
+}
+
+// serveOldVersion answers like the API of version 0.7.
+func serveOldVersion(t *testing.T, ip string) {
+	lis, err := net.Listen("tcp", ip+":7402")
+	if err != nil {
+		t.Fatal(err)
+	}
+	old := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"schema":1,"level":6}`) })}
+	go old.Serve(lis)
+	t.Cleanup(func() { old.Close() })
 }

@@ -308,19 +308,6 @@ func TestNextRunnerTakesOverContainerAndNetwork(t *testing.T) {
 	g.expectNothingLeft(s)
 }
 
-// waitForService returns the pid of a service, once it has one.
-func (g *rig) waitForService(key string) (pid int) {
-	eventually(g, "the service runs", func() bool {
-		g.mu.Lock()
-		defer g.mu.Unlock()
-		if p := g.byKey[key]; p != nil {
-			pid = p.pid
-		}
-		return pid != 0
-	})
-	return pid
-}
-
 func TestExclusiveContainerEndsWithItsLease(t *testing.T) {
 	s := newImageStore(t, imagetest.Options{})
 	g := newRig(t, Config{Store: s})

@@ -25,8 +25,10 @@ type TooOldError struct {
 }
 
 func (e *TooOldError) Error() string {
-	return fmt.Sprintf("%s runs version %s, and version %s works only with version %s or later. %s",
-		e.Who, Name(e.Level), Name(Level), Name(PreviousLevel), wayOn())
+	previous, this := Name(PreviousLevel), Name(Level)
+	return fmt.Sprintf("%s runs version %s, and version %s works only with version %s or later. First upgrade all nodes with the commands "+
+		"of version %s, ending with `selfware-node upgrade --finish`. Or stop all nodes, and start them with version %s",
+		e.Who, Name(e.Level), this, previous, previous, this)
 }
 
 // UnfinishedError says that a running cluster has not reached PreviousLevel, so it may still have nodes that are too old.
@@ -35,11 +37,8 @@ type UnfinishedError struct {
 }
 
 func (e *UnfinishedError) Error() string {
-	return fmt.Sprintf("the cluster is at level %d, so it may have nodes of version 0.%d, and version %s works only with version %s or later. %s",
-		e.Level, e.Level+1, Name(Level), Name(PreviousLevel), wayOn())
-}
-
-func wayOn() string {
-	return fmt.Sprintf("First upgrade all nodes to version %s and run its `selfware-node upgrade --finish`, "+
-		"or stop all nodes and start them with version %s", Name(PreviousLevel), Name(Level))
+	previous, this := Name(PreviousLevel), Name(Level)
+	return fmt.Sprintf("the cluster is at level %d, which is that of version 0.%d, and version %s needs a finished upgrade to version %s. "+
+		"When all nodes run version %s, run `selfware-node upgrade --finish`. Or stop all nodes, and start them with version %s",
+		e.Level, e.Level+1, this, previous, previous, this)
 }
