@@ -44,6 +44,9 @@ type Config struct {
 	Version string
 	// Words are passed to the new binary in an upgrade, which builds its Config from them.
 	Words []string
+	// CheckDowngrade returns an error if the node must not go back to a binary of the previous release, whose level it gets.
+	// It may take a few seconds, and may be nil.
+	CheckDowngrade func(binary string, level int) error
 	// StopTime is how long children may take to exit when the node stops, whatever their grace. If it is
 	// 0, the time depends on what runs the node: see Keeper.stopTime.
 	StopTime time.Duration

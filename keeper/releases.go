@@ -65,6 +65,9 @@ func (k *Keeper) checkNextBinary(r *upgradeRequest) error {
 	if !slices.Contains(strings.Split(r.versions, ","), strconv.Itoa(stateVersion)) {
 		return fmt.Errorf("%s reads states of version %s, this keeper writes %d", r.path, r.versions, stateVersion)
 	}
+	if level < release.Level && k.cfg.CheckDowngrade != nil {
+		return k.cfg.CheckDowngrade(r.path, level)
+	}
 	return nil
 }
 

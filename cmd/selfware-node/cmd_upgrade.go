@@ -3,11 +3,13 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/release"
 )
 
 func upgradeCommand() *cli.Command {
@@ -58,11 +60,14 @@ func finishUpgrade(c *cli.Context) error {
 	})(c)
 }
 
-// leaderIsOlder reports whether the leader supports no higher level than the cluster's, although the
-// client's node does. Such a leader considers the upgrade finished.
+// leaderIsOlder reports whether the leader supports no higher level than the cluster's, although another
+// node does. Such a leader considers the upgrade finished.
 func leaderIsOlder(ctx context.Context, cl *client.Client, st apitype.Status) bool {
-	if st.Cluster.Upgrade != nil {
+	if st.Cluster.Upgrade != nil || st.Cluster.Level >= release.Level {
 		return false
+	}
+	if slices.ContainsFunc(st.Nodes, func(n apitype.NodeStatus) bool { return n.Version == version }) { // it runs this binary
+		return true
 	}
 	asked, err := cl.Version(ctx)
 	return err == nil && asked.Level > st.Cluster.Level

@@ -9,10 +9,13 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
@@ -63,6 +66,7 @@ func runKeeper(ctx context.Context, args []string) error {
 	code, err := keeper.Run(ctx, keeper.Config{
 		Dir: dir, Version: version, Words: args, Agent: []string{os.Args[0], "agent", "--data", dir, "--log-level", level},
 		StopTime: node.StopTimeOf(stop), Logger: log.With("part", "keeper"),
+		CheckDowngrade: func(binary string, level int) error { return checkDowngrade(ctx, dir, binary, level) },
 	})
 	switch {
 	case err != nil || code == exitDone:
@@ -109,11 +113,25 @@ func (a *app) runAgent(c *cli.Context) error {
 	if err != nil {
 		k.LastWord(err)
 	}
+	if _, hasOldPeer := errors.AsType[*release.TooOldError](err); hasOldPeer && n != nil {
+		stopKeeper(c.Context)
+	}
 	var gone *node.RemovedError
 	if errors.As(err, &gone) {
 		return removedError{fmt.Errorf("%w%s", err, rejoinAdviceForAgent(dir, gone))}
 	}
 	return addRebindAdvice(dir, err)
+}
+
+// keeperStopTimeout limits the wait in stopKeeper.
+const keeperStopTimeout = 5 * time.Second
+
+// stopKeeper makes the keeper exit with this agent's code, instead of starting another agent. It returns when the keeper has
+// passed the signal on, which ends ctx.
+func stopKeeper(ctx context.Context) {
+	if syscall.Kill(os.Getppid(), syscall.SIGTERM) == nil {
+		wait.Sleep(ctx, keeperStopTimeout)
+	}
 }
 
 // newLogger returns the logger for a running node.

@@ -87,14 +87,27 @@ func checkReleases(ctx context.Context, dir, binary string) error {
 	case running < release.PreviousLevel:
 		return fmt.Errorf("cannot upgrade: %w", &release.TooOldError{Who: "the node of " + dir, Level: running})
 	}
-	level, known := findClusterLevel(ctx, cl, dir)
-	switch {
-	case known && level > next:
+	if next < running {
+		return checkDowngrade(ctx, dir, binary, next)
+	}
+	if level, known := findClusterLevel(ctx, cl, dir); known && level < release.PreviousLevel {
+		return fmt.Errorf("cannot upgrade: %w", &release.UnfinishedError{Level: level})
+	}
+	return nil
+}
+
+// checkDowngrade returns an error if the cluster of dir is known to be past the level of binary. The keeper checks that too,
+// because the command may belong to the previous release, and because an older worker node would not notice it.
+func checkDowngrade(ctx context.Context, dir, binary string, next int) error {
+	cl, err := newClient(target{data: dir})
+	if err != nil {
+		return nil
+	}
+	defer cl.Close()
+	if level, known := findClusterLevel(ctx, cl, dir); known && level > next {
 		const advice = "The node keeps running its current version. Next time, upgrade with --hold to stay able to go back."
 		return fmt.Errorf("cannot go back to an older version: the cluster has finished its upgrade to level %d, which %s does not support\n%s",
 			level, binary, advice)
-	case known && level < release.PreviousLevel && next > running:
-		return fmt.Errorf("cannot upgrade: %w", &release.UnfinishedError{Level: level})
 	}
 	return nil
 }

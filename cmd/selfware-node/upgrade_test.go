@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -87,6 +88,21 @@ func TestUpgradeRefusesOldReleases(t *testing.T) {
 		}
 		if _, err := os.Stat(filepath.Join(dir, "hold-level")); err == nil {
 			t.Errorf("the refusal %q has left a hold", test.want)
+		}
+	}
+}
+
+// TestLeaderIsOlderThanAnotherNode: the node that the command asks may be as old as the leader.
+func TestLeaderIsOlderThanAnotherNode(t *testing.T) {
+	cl, err := newClient(target{data: serveFakeNode(t, release.PreviousLevel, release.PreviousLevel)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cl.Close()
+	for other, want := range map[string]bool{"previous": false, version: true} {
+		st := apitype.Status{Cluster: apitype.ClusterStatus{Level: release.PreviousLevel}, Nodes: []apitype.NodeStatus{{Version: "previous"}, {Version: other}}}
+		if got := leaderIsOlder(t.Context(), cl, st); got != want {
+			t.Errorf("beside a node of version %s: %t", other, got)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func TestUpgradeWithContainers(t *testing.T) {
 	c.restartContainers()
 	c.keepingContainers(func() {
 		c.finish(now, fsm.MaxLevel)
-		c.staysBeside(home, old, triedAndRolledBack)
+		c.staysBeside(home, old)
 	})
 	c.restartContainers()
 	c.moveVolumes(c.nodeAfter(home))

@@ -107,7 +107,7 @@ func TestVersionToCome(t *testing.T) {
 	m.lead(order[1])
 	m.Apply(noted)
 	m.check()
-	m.staysBeside(order[2], now, refusedAtOnce)
+	m.staysBeside(order[2], now)
 }
 
 // noted uses the new key.

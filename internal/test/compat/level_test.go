@@ -68,17 +68,11 @@ func (m *mixed) fails(b build, says []string, args ...string) {
 	}
 }
 
-// What `upgrade` says about a binary that does not know the cluster's level. The command of the previous release tries the
-// binary, and the command of this version refuses it first.
-const (
-	triedAndRolledBack = "the node was rolled back to the previous binary"
-	refusedAtOnce      = "the cluster has finished its upgrade"
-)
-
-// staysBeside: a version that does not know the cluster's level cannot take a node over any more, and its command says
-// want. The node goes on as it was, and nobody notices.
-func (m *mixed) staysBeside(p *lab.Node, b build, want string) {
+// staysBeside: a version that does not know the cluster's level cannot take a node over any more, not even with its own
+// command. The node goes on as it was, and nobody notices.
+func (m *mixed) staysBeside(p *lab.Node, b build) {
 	m.T.Helper()
+	const want = "the cluster has finished its upgrade"
 	_, errOut, code := lab.Run(m.T, b.bin, "upgrade", "--data", p.Dir, "--binary", b.bin)
 	if code != 1 || !strings.Contains(errOut, want) {
 		m.T.Fatalf("%s: upgrade of %s to %s: exit %d, and not %q:\n%s", m.versions(), p.Name, b.version, code, want, errOut)

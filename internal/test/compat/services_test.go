@@ -34,7 +34,7 @@ func TestUpgradeWithServices(t *testing.T) {
 	s.notFinished(now, order[0].Name+" runs an older version")
 	s.upgradeUnderLoad(order[0], now)
 	s.raiseLevel(now)
-	s.staysBeside(order[0], old, triedAndRolledBack)
+	s.staysBeside(order[0], old)
 	s.checkServices()
 }
 
