@@ -8,8 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"testing"
 
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -36,6 +38,10 @@ type order struct {
 // not return.
 func Main() {
 	keeper.MaybeAnswer()
+	if slices.Equal(os.Args[1:], []string{"version", "--json"}) { // a keeper asks that before an upgrade
+		fmt.Printf(`{"level": %d}`, release.Level)
+		os.Exit(0)
+	}
 	text := os.Getenv(key)
 	if text == "" {
 		return
