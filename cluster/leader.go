@@ -58,8 +58,7 @@ type leader struct {
 	sessionInfos sync.Map             // node id -> sessionInfo
 	tooOld       sync.Map             // node id -> the level with which it was last refused
 	ordered      map[string]sentOrder // by path: the last order sent
-	pinged       time.Time
-	pings        uint64 // the number of the last ping
+	lastPing     sentPing
 
 	leases   leases
 	liveness livenessChecks
@@ -90,6 +89,12 @@ func newProposalQueue() proposalQueue {
 		committed: make(chan commitResult, 1),
 		closed:    make(chan struct{}),
 	}
+}
+
+// sentPing is a ping that was sent to all nodes.
+type sentPing struct {
+	number uint64
+	at     time.Time
 }
 
 // sentOrder identifies an order that was sent to a node.
@@ -296,18 +301,18 @@ func (l *leader) onTick() {
 	l.discountOwnPause(time.Now())
 	l.recheckNodes()
 	l.probeSessionlessNodes()
-	if time.Since(l.pinged) < l.n.times.Ping {
+	if time.Since(l.lastPing.at) < l.n.times.Ping {
 		return
 	}
-	l.pinged = time.Now()
-	l.pings++
+	l.lastPing.at = time.Now()
+	l.lastPing.number++
 	l.provideKeysIfChanged()
 	l.announceServers()
 	l.sites.isStale = l.sites.isStale || l.sites.isLocked
 	for _, c := range l.contacts {
 		if c.session != nil {
 			l.checkReservations(c)
-			c.session.updateOutbox(func(o *outbox) { o.ping = l.pings })
+			c.session.updateOutbox(func(o *outbox) { o.ping = l.lastPing.number })
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (l *leader) checkReservations(c *contact) {
 	}
 	r.needed = l.hasReservedRestarts(c.session.hello.Node.ID)
 	if r.needed {
-		r.ping = l.pings
+		r.ping = l.lastPing.number
 	}
 }
 

@@ -58,9 +58,10 @@ func (n *Node) watchVersions(ctx context.Context) error {
 		_, leader := n.cluster.Leader()
 		isDone = n.accepted.Load() && leader != ""
 		switch {
+		case n.followsAgent: // CheckTakeover or an earlier agent has checked, and the node may have children
 		case isDone: // a recent leader refuses old nodes itself
 			addrs = peerversion.APIAddrs([]string{leader})
-		case !n.followsAgent:
+		default:
 			addrs = n.peerAPIAddrs()
 		}
 		if err := n.checkVersions(ctx, addrs); err != nil {

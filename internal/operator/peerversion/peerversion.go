@@ -3,6 +3,7 @@ package peerversion
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"io"
 	"net"
@@ -25,7 +26,7 @@ const (
 func Check(ctx context.Context, dialer *net.Dialer, apiAddrs []string) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	transport := &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true}
+	transport := &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
 	errs := make([]error, len(apiAddrs))
 	var asking sync.WaitGroup
 	for i, addr := range apiAddrs {
@@ -41,12 +42,10 @@ func Check(ctx context.Context, dialer *net.Dialer, apiAddrs []string) error {
 
 // askLevel returns the newest level that the node at addr knows. isNode is false if no node answers there.
 func askLevel(ctx context.Context, transport *http.Transport, addr string) (level int, isNode bool) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/v1/version", nil)
-	if err != nil {
-		return 0, false
+	res, err := requestVersion(ctx, transport, "https://"+addr)
+	if err != nil { // a node without keys has no certificate
+		res, err = requestVersion(ctx, transport, "http://"+addr)
 	}
-	r.Host = "localhost" // a node accepts only the host names that it knows
-	res, err := transport.RoundTrip(r)
 	if err != nil {
 		return 0, false
 	}
@@ -54,6 +53,15 @@ func askLevel(ctx context.Context, transport *http.Transport, addr string) (leve
 	var v apitype.Version
 	err = json.NewDecoder(io.LimitReader(res.Body, maxAnswerBytes)).Decode(&v)
 	return v.Level, err == nil && res.StatusCode == http.StatusOK && v.Schema > 0
+}
+
+func requestVersion(ctx context.Context, transport *http.Transport, base string) (*http.Response, error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, base+"/v1/version", nil)
+	if err != nil {
+		return nil, err
+	}
+	r.Host = "localhost" // a node accepts only the host names that it knows
+	return transport.RoundTrip(r)
 }
 
 // APIAddrs returns the API addresses of the nodes with these cluster addresses. The API's port follows the cluster port.

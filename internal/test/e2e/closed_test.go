@@ -105,10 +105,13 @@ func TestNothingReadablePasses(t *testing.T) {
 	asRoot := func(args ...string) string { return c.piped("", nil, append(args, "--data", first.Dir)...) }
 	// Form and Settled would ask the API in clear. The command line uses each node's Unix socket.
 	c.Init()
-	c.Start(first)
-	for _, p := range c.Nodes[1:3] {
-		c.Join(p)
+	for _, p := range c.Nodes[:3] {
+		if p != first {
+			c.Join(p)
+		}
 		c.Start(p)
+		// Until a node has its certificate, the next node could only ask for its version in clear.
+		poll.NoError(t, "the keys of "+p.Name, func() error { _, err := os.Stat(filepath.Join(p.Dir, "keys.json")); return err })
 	}
 	token := asRoot("token", "--worker", "--label", "zone=dmz", "--once")
 	for range 2 { // as a container does at each start
