@@ -195,7 +195,7 @@ func problems(t *testing.T, p *reference.Page) {
 	statuses := make(map[string]map[string]bool)
 	files := must(filepath.Glob("*.go"))(t)
 	for _, file := range files {
-		for _, m := range regexp.MustCompile(`http\.Status(\w+), (Code\w+)`).FindAllStringSubmatch(string(must(os.ReadFile(file))(t)), -1) {
+		for _, m := range regexp.MustCompile(`http\.Status(\w+), apitype\.(Code\w+)`).FindAllStringSubmatch(string(must(os.ReadFile(file))(t)), -1) {
 			if statuses[m[2]] == nil {
 				statuses[m[2]] = make(map[string]bool)
 			}
@@ -207,6 +207,9 @@ func problems(t *testing.T, p *reference.Page) {
 	var rows [][]string
 	for _, c := range reference.Items(t, "apitype/problem.go") {
 		if strings.HasPrefix(c.Name, "Code") {
+			if len(statuses[c.Name]) == 0 {
+				t.Errorf("the source has no status for %s", c.Name)
+			}
 			rows = append(rows, []string{"`" + c.Value + "`", strings.Join(slices.Sorted(maps.Keys(statuses[c.Name])), ", "), c.Text})
 		}
 	}
