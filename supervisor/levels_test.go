@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -57,5 +58,36 @@ func TestFencedWorkerThatStaysHasItsOwnMessageFromLevel2(t *testing.T) {
 	for level, want := range map[int]string{1: "uprooted", 2: "uprooted.waits"} {
 		p := newPlayerAt(t, level, "shop\n  a exclusive stays", "start", "settle", "fenced shop/a")
 		p.expect(string(newMessage(want)), p.tree.lastDecision(p.tree.byPath["shop/a"]).Sentence)
+	}
+}
+
+func TestNewSecretContinuesHaltedUpdateBelowLevel2(t *testing.T) {
+	const shop = "shop update=1:10s\n  a secret=shop/db run=%d\n  b secret=shop/db run=%[1]d"
+	p := newPlayerAt(t, 1, fmt.Sprintf(shop, 1), "secrets shop/db=1", "start", "settle")
+	p.edit(fmt.Sprintf(shop, 2))
+	p.input(tree.Rollout{Path: "shop", Verb: tree.RolloutPause, By: "ann"})
+	p.play("secrets shop/db=2")
+	status, _ := p.tree.Rollout()
+	p.expect(string(tree.RolloutUpdating), status.Phase)
+}
+
+func TestRestartTakesTurnsFromLevel2(t *testing.T) {
+	for level, want := range map[int]string{1: "0", 2: "2"} {
+		p := newPlayerAt(t, level, "shop\n  a\n  b", "start", "settle")
+		p.input(tree.Restart{Path: "shop", By: "ann", Rolling: true})
+		p.expect(want, len(p.tree.planned))
+	}
+}
+
+func TestRestartEndsRemovedMigrationFromLevel6(t *testing.T) {
+	for level, want := range map[int]string{5: "true", 6: "false"} {
+		p := newPlayerAt(t, level, projectText("db", "migrate run=1", 1), "boot", "exit t/migrate", "settle")
+		p.becomeComposeProject()
+		p.edit(projectText("db", "migrate run=2", 2))
+		p.play("settle now")
+		p.edit(projectText("db", "", 3))
+		p.input(tree.Restart{Path: "t/migrate", By: "ann"})
+		p.play("settle now")
+		p.expect(want, p.tree.Program("t/migrate") != nil)
 	}
 }
