@@ -106,7 +106,7 @@ func TestReleaseRPM(t *testing.T) {
 		chmod +x usr/bin/systemctl && touch active`)
 	for _, step := range []struct{ args, calls, then string }{
 		{"-i $old/*.rpm", "daemon-reload list-units", "grep ^selfware: etc/group && echo selfware-node.service loaded >active"},
-		{"-U $new/*.rpm", "daemon-reload list-units show reload", "test $(usr/bin/selfware-node version) = " + final},
+		{"-U $new/*.rpm", "list-units show show daemon-reload list-units show reload", "test $(usr/bin/selfware-node version) = " + final},
 		{"-V selfware", "", complete("usr")},
 		{"-e selfware", "stop daemon-reload", `test -z "$(find etc usr -name '*selfware*')"`},
 	} {
