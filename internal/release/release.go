@@ -38,7 +38,7 @@ type UnfinishedError struct {
 
 func (e *UnfinishedError) Error() string {
 	previous, this := Name(PreviousLevel), Name(Level)
-	return fmt.Sprintf("the cluster is at level %d, which is that of version 0.%d, and version %s needs a finished upgrade to version %s. "+
+	return fmt.Sprintf("the cluster is at level %d (version 0.%d), and version %s needs a finished upgrade to version %s. "+
 		"When all nodes run version %s, run `selfware-node upgrade --finish`. Or stop all nodes, and start them with version %s",
 		e.Level, e.Level+1, this, previous, previous, this)
 }

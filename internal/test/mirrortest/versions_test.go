@@ -22,7 +22,7 @@ func TestNodesOfTwoVersions(t *testing.T) {
 	home, _ := c.waitUntilProtected()
 	home.installProgram(present)
 	home.run("selfware-node upgrade --hold --data /run/system/node")
-	home.waitForSuccess("test $(pgrep -c -x selfware-guard) = 1") // that of the previous release stays, unless its lock has a new number
+	home.waitForSuccess("test $(pgrep -c -x selfware-guard) = 1") // the old guard stays, unless its lock has a new number
 	for _, size := range []string{"80", "96"} {
 		c.applyTree(sqlite.child(size + "MiB"))
 		home.waitForSuccess("test $(cat /sys/block/drbd0/size) = $((" + size + " * 2048)) && grep -q UpToDate/UpToDate /proc/drbd")
