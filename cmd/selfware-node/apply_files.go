@@ -13,8 +13,9 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/operator/risk"
 	"github.com/selfware/selfware/internal/shipping/upload"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file has the part of apply and plan that is about the `files`, images and `mounts` of children.
@@ -78,7 +79,7 @@ func (r applyRequest) applyWithFiles(c *cli.Context, cl *client.Client, apply fu
 	defer deploy.Close()
 	tag, submitted := c.String("if-match"), false
 	approve := func() (err error) {
-		if r.approve != nil && !submitted {
+		if !submitted {
 			shown.end() // the progress line would overwrite a question
 			tag, err = r.approve(deploy)
 		}
@@ -121,8 +122,8 @@ func warnAboutFetches(c *cli.Context, result upload.Result) {
 // treePlan is the output of plan for one tree.
 type treePlan struct {
 	apitype.Plan
-	Files []upload.Preview     `json:"files,omitempty"`
-	Risks []composedeploy.Risk `json:"risks,omitempty"`
+	Files []upload.Preview `json:"files,omitempty"`
+	Risks risk.List        `json:"risks,omitempty"`
 }
 
 // describeUploads returns the previews of a plan for people. The source of an image also names the architecture and the
@@ -141,9 +142,8 @@ func (p treePlan) describeUploads() []upload.Preview {
 	return all
 }
 
-// planWithFiles returns the plan of each tree file, with what would be uploaded for it. complete, if it is not nil, may add
-// to each plan.
-func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File, complete func(*upload.Deploy, *treePlan) error) (all []treePlan, err error) {
+// planWithFiles returns the plan of each tree file, with what would be uploaded for it. complete adds to each plan.
+func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File, complete func(*upload.Deploy, tree.Spec, *treePlan) error) (all []treePlan, err error) {
 	shown := &transferProgress{c: c}
 	defer shown.end()
 	deploy, err := prepareFiles(c, cl, files, shown)
@@ -162,12 +162,11 @@ func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File, compl
 	if len(plans) != len(previews) {
 		return nil, fmt.Errorf("cannot understand the answer: it has %d plans for %d trees", len(plans), len(previews))
 	}
+	specs := deploy.Specs()
 	for i, p := range plans {
 		all = append(all, treePlan{Plan: p, Files: previews[i]})
-		if complete != nil {
-			if err := complete(deploy, &all[i]); err != nil {
-				return nil, err
-			}
+		if err := complete(deploy, specs[i], &all[i]); err != nil {
+			return nil, err
 		}
 		all[i].CodedNotes = nil // complete may have changed the notes, and plan --json prints them once
 	}

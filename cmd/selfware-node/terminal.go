@@ -94,8 +94,7 @@ func errorText(err error) string {
 func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
 
 // shouldPrompt reports whether a person typed the command, and should be asked before something that
-// cannot be undone. Scripts get no prompts except those of recover, restore and
-// upgrade --finish.
+// cannot be undone. Scripts get no prompts.
 func shouldPrompt(c *cli.Context) bool {
 	return !c.Bool("yes") && isTerminal(os.Stdin) && isTerminal(os.Stdout)
 }

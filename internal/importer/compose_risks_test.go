@@ -6,11 +6,12 @@ import (
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/operator/risk"
 	"github.com/selfware/selfware/tree"
 )
 
 // listRisks deploys the service a with a .env, and then with other keys and the given .env.
-func listRisks(t *testing.T, before, after, dotenv string) []composedeploy.Risk {
+func listRisks(t *testing.T, before, after, dotenv string) risk.List {
 	t.Helper()
 	convert := func(keys, dotenv string) *composedeploy.Project {
 		dir := writeProject(t, map[string]string{compose.ClusterFile: "name: shop", ".env": dotenv})
@@ -22,7 +23,13 @@ func listRisks(t *testing.T, before, after, dotenv string) []composedeploy.Risk 
 	}
 	running, next := convert(before, "PW=v1").Tree, convert(after, dotenv)
 	running.ReplaceValuesToEncrypt(func(_, _ string) string { return tree.EncryptedName("shop", "old") })
-	return composedeploy.ListRisks(composedeploy.Comparison{Running: running, Next: next.Tree, Services: next.Services})
+	c := risk.Comparison{Running: running, Next: next.Tree}
+	running.EachProgram(func(_ string, p *tree.Program) {
+		for _, v := range p.Volumes {
+			c.Volumes = append(c.Volumes, v.FullName("shop", ""))
+		}
+	})
+	return composedeploy.ListRisks(composedeploy.Comparison{Comparison: c, Services: next.Services})
 }
 
 func TestRisksOfEdits(t *testing.T) {
@@ -97,7 +104,8 @@ func TestCoveringOrIgnoringARestoredVolumeIsARisk(t *testing.T) {
 		t.Fatal(text)
 	}
 	for existing, want := range map[string]int{"shop/d": 1, "shop/former": 1, "blog/d": 0} {
-		if risks := composedeploy.ListRisks(composedeploy.Comparison{Next: p.Tree, Volumes: []string{existing}}); len(risks) != want {
+		c := risk.Comparison{Next: p.Tree, Volumes: []string{existing}}
+		if risks := composedeploy.ListRisks(composedeploy.Comparison{Comparison: c}).KeepHarmful(); len(risks) != want {
 			t.Errorf("with %s, got %q", existing, risks)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/operator/risk"
 )
 
 func mustConvertFlat(t *testing.T, dir, keys string) *composedeploy.Project {
@@ -48,7 +49,7 @@ func TestPublishedPortOfADatabaseGetsAWarning(t *testing.T) {
 		if strings.Contains(warnings, "port 15432 of the database a will be published") != isDatabase {
 			t.Errorf("%s: the warnings are %q", keys, warnings)
 		}
-		if risks := composedeploy.ListRisks(composedeploy.Comparison{Next: p.Tree, Services: p.Services}); risks != nil {
+		if risks := composedeploy.ListRisks(composedeploy.Comparison{Comparison: risk.Comparison{Next: p.Tree}, Services: p.Services}); risks != nil {
 			t.Errorf("%s: the risks are %v", keys, risks)
 		}
 		if advice := regexp.MustCompile("`(.*)`").FindStringSubmatch(warnings); isDatabase {

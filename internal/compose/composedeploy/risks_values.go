@@ -20,7 +20,7 @@ func (l *riskList) addDefaultValues(s *compose.Service, old, now *tree.ChildSpec
 	own := s.Settings.Get("x-selfware")
 	add := func(what string, variables ...string) {
 		if len(variables) > 0 {
-			l.add(what+" of "+now.ID+" loses its value, and falls back to its default",
+			l.AddHarmful(what+" of "+now.ID+" loses its value, and falls back to its default",
 				"set "+textutil.AndList(variables)+" in the env file that had it at the last deploy, usually .env")
 		}
 	}

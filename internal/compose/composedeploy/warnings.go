@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/selfware/selfware/internal/operator/risk"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -45,7 +46,7 @@ func (p *Project) WarnOfPublishedDatabases(omitRisks bool) (warnings []string) {
 	for _, c := range p.Tree.Children {
 		warnings = append(warnings, WarnOfDatabaseOnHostNetwork(c.ID, c.Program, "network_mode: host")...)
 		for _, port := range ListPublishedDatabasePorts(c.Program) {
-			isRisk := hasURL(p.Running, p.Tree) && !publishesPort(before[c.ID], port)
+			isRisk := hasURL(p.Running, p.Tree) && !risk.PublishesPort(before[c.ID], port)
 			if !omitRisks || !isRisk {
 				warnings = append(warnings, DescribePublishedDatabase(c.ID, port)+"; if only the cluster needs it, "+p.adviseUnpublishing(c.ID, port)+
 					"; a deploy asks once before it closes a published port")

@@ -105,13 +105,3 @@ func (d *Deploy) ListChangedImages() (names []string) {
 	}
 	return names
 }
-
-// ListVolumeNames returns the full names of the cluster's volumes, if a child has both an image and a volume.
-func (d *Deploy) ListVolumeNames() (names []string) {
-	for _, t := range d.trees {
-		for _, v := range t.volumes {
-			names = append(names, v.Name)
-		}
-	}
-	return names
-}

@@ -1,0 +1,52 @@
+package composedeploy
+
+import (
+	"fmt"
+
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/tree"
+)
+
+// composeAdvisor is the risk.Advisor for Compose projects. services is as in Project.
+type composeAdvisor struct{ services map[string]*compose.Service }
+
+func adviseSetting(service, setting string) string {
+	return "give " + service + " `x-selfware: {" + setting + "}`"
+}
+
+func (a composeAdvisor) DescribeRemoval(id string) (change, remedy string) {
+	remedy = "keep `" + id + ":` in services, or give --project-name if this is another project"
+	if s := a.services[id]; s != nil && !s.IsEnabled && len(s.Settings.Get("profiles").Items) > 0 {
+		remedy = "add `--profile " + s.Settings.Get("profiles").Items[0].Text + "`"
+	}
+	return "the service " + id + " is removed", remedy
+}
+
+func (composeAdvisor) AdviseSetting(id, setting string) string { return adviseSetting(id, setting) }
+
+func (a composeAdvisor) AdvisePortSetting(id, port, setting string) string {
+	if s := a.services[id]; s != nil && !s.Settings.Get("x-selfware").Get("ports").Get(port).Get("url").IsNull {
+		return "put `" + setting + "` beside the url of the port " + port + " of " + id
+	}
+	return adviseSetting(id, setting)
+}
+
+func (composeAdvisor) AdvisePublishing(port tree.Port) string {
+	return fmt.Sprintf("keep `%d:%d` in its ports, and give that port no url", port.Publish, max(port.Inside, port.Listen))
+}
+
+func (composeAdvisor) AdviseMounting(volume string) string {
+	return "add `\"" + volume + ":PATH\"` to the volumes of each service that needs it, in a further Compose file"
+}
+
+func (composeAdvisor) AdviseUncovering() string {
+	return "remove that path from volumes, tmpfs, configs or " + composedata.Extension + ", or else from git"
+}
+
+func (composeAdvisor) AdviseOneVolume(id string, p *tree.Program, v tree.Volume) string {
+	if isDatabase(p) {
+		return "remove `replicas` and `scale` from " + id
+	}
+	return adviseSetting(id, formatSharedVolumes(v))
+}
