@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -21,7 +21,7 @@ func TestPauseNotesHaveAdviceForCompose(t *testing.T) {
 			t.Fatal(oldErr, nextErr)
 		}
 		notes := findPauses(&old, &next, nil, profileOrDefault(""))
-		if len(notes) != 1 || notes[0].Path != "shop/web" || !strings.HasSuffix(composedeploy.FormatNote(notes[0]), want) {
+		if len(notes) != 1 || notes[0].Path != "shop/web" || !strings.HasSuffix(applynote.Note.TextForCompose(notes[0]), want) {
 			t.Errorf("with %s, got %q, want one note that ends with %q", keys, notes, want)
 		}
 	}

@@ -29,9 +29,15 @@ func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]
 			return nil, notFound("there is no tree %q", in.Name)
 		}
 		all, next := []apitype.FileVersion{p.newFileVersion(t.Version(), t.Origin())}, t.Spec()
+		if mayReadTreeFiles(ctx) {
+			all[0].Variables = t.Variables()
+		}
 		for _, v := range slices.Backward(t.Versions()) {
 			old := p.newFileVersion(v.Number, v.Origin)
 			old.Until, old.By, old.Unfinished = new(p.wallTime(v.Until)), v.By, v.Unfinished
+			if mayReadTreeFiles(ctx) {
+				old.Variables = v.Variables
+			}
 			changes := spec.Diff(&v.Spec, &next)
 			for _, c := range changes[:min(len(changes), maxListedPaths)] {
 				old.Changed = append(old.Changed, c.Path)

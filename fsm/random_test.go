@@ -126,7 +126,12 @@ func (w *walk) command(rt *rapid.T) Command {
 		}
 		return drain(id, rapid.Bool().Draw(rt, "on"))
 	case 6, 7:
-		return applyTree(drawTree(rt, rapid.SampledFrom(treeNames).Draw(rt, "tree")))
+		c := applyTree(drawTree(rt, rapid.SampledFrom(treeNames).Draw(rt, "tree")))
+		level := 0
+		if w.m.View(func(v View) { level = v.Level() }); level == MaxLevel {
+			c.Variables = strings.Fields(rapid.SampledFrom([]string{"", "A", "A B"}).Draw(rt, "variables"))
+		}
+		return c
 	case 8:
 		level := 0
 		if w.m.View(func(v View) { level = v.Level() }); level > 0 && rapid.Bool().Draw(rt, "batch") {

@@ -51,7 +51,10 @@ func (s *state) applyTree(c *Command) Result {
 	if err := s.checkTreeTag(c.Tree.Name, c.If); err != nil {
 		return Result{Err: err}
 	}
-	return s.checkAndApplyEdit(tree.Edit{Spec: *c.Tree, By: c.By, Message: c.Message, Compose: c.Compose, Baseline: site.FindBaseline(c.Baselines, c.Tree.Name)})
+	return s.checkAndApplyEdit(tree.Edit{
+		Spec: *c.Tree, By: c.By, Message: c.Message, Compose: c.Compose, Variables: c.Variables,
+		Baseline: site.FindBaseline(c.Baselines, c.Tree.Name),
+	})
 }
 
 // checkAndApplyEdit is like createOrEditTree, but first checks the spec against the rest of the cluster.
@@ -137,6 +140,7 @@ func (s *state) createTree(edit tree.Edit) Result {
 		return Result{Err: refusalError("spec", message.Of(err))}
 	}
 	t.SetCompose(edit.Compose)
+	t.SetVariables(edit.Variables)
 	s.trees[spec.Name] = t
 	s.keepOwnCertificates(t, nil)
 	if len(spec.After) > 0 {

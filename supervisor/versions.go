@@ -34,6 +34,8 @@ type Version struct {
 	// Finished says, by path, whether a child that can finish had done so when the spec was replaced. It is false for a
 	// child that was running or was still to be updated. Other children have no entry.
 	Finished map[string]bool `json:"finished,omitempty"`
+	// Variables is Tree.Variables at the time when the spec was replaced.
+	Variables []string `json:"variables,omitempty" level:"8"`
 }
 
 // Origin says how a revision of a spec came about. It never changes.
@@ -89,6 +91,9 @@ func (t *Tree) RollbackSpec() *tree.Spec {
 // saveVersionForEdit starts a new revision for an Edit. Call it before the spec and the rollout change.
 func (t *Tree) saveVersionForEdit(in *tree.Edit) {
 	t.saveVersion(&in.Spec, in.By, Origin{By: authorInStoredBy(in), Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
+	if in.Restores == 0 { // also if the spec is the same, so that no deploy needs a change for its record
+		t.SetVariables(in.Variables)
+	}
 }
 
 // authorInStoredBy returns Edit.By without the suffix that it has in a rollback. Version.By stores that suffix, so its wording
@@ -123,12 +128,13 @@ func (t *Tree) saveVersion(next *tree.Spec, by string, origin Origin) {
 	t.edits++
 	t.versions = append(slices.Clip(t.versions), Version{
 		Number: t.edits, Spec: t.spec, Until: t.at.Time, By: by, Size: len(data),
-		Origin: t.origin, Unfinished: t.isRollingOutSpec(), Finished: t.collectFinished(),
+		Origin: t.origin, Unfinished: t.isRollingOutSpec(), Finished: t.collectFinished(), Variables: t.Variables(),
 	})
 	if t.oldRulesApply() {
 		t.dropUnknownVersionFields()
 	}
 	t.setOrigin(origin)
+	t.SetVariables(t.variablesOfRevision(origin.Restores))
 	total := 0
 	for i, v := range slices.Backward(t.versions) {
 		total += v.Size

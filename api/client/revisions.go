@@ -42,3 +42,10 @@ func (c *Client) ForCompose() *Client {
 	copy.isCompose = true
 	return &copy
 }
+
+// WithVariables returns a client whose Apply stores the names of the variables that had values in the Compose project.
+func (c *Client) WithVariables(names []string) *Client {
+	copy := *c
+	copy.variables = names
+	return &copy
+}

@@ -69,6 +69,33 @@ func TestRiskyDeployAsks(t *testing.T) {
 	}
 }
 
+func TestScriptCannotDestroyByOmission(t *testing.T) {
+	t.Parallel()
+	const service = "image: none, x-selfware: {run: 'sleep ${TIME:-99}', image: null, expose: null, stop_signal_to: null, hosts: null}"
+	l := startLive(t, map[string]string{
+		"with.yaml":    "name: lab\nchildren: [{id: db, run: sleep 99, volumes: [data]}, {id: web, run: sleep 99}]",
+		"fewer.yaml":   "name: lab\nchildren: [{id: db, run: sleep 99, volumes: [data]}]",
+		"without.yaml": "name: lab\nchildren: [{id: db, run: sleep 99}]",
+		"other.yaml":   "name: other\nchildren: [{id: a, run: sleep 99}]",
+		"compose.yaml": "name: shop\nservices: {a: {" + service + "}}",
+		"prod.env":     "TIME=98",
+	})
+	l.expect(t, "apply with.yaml --wait --stable-for 1ms", 0, "")
+	l.expect(t, "apply fewer.yaml --safe", 1, "the child web is removed")
+	l.expect(t, "apply fewer.yaml", 0, "")
+	l.expect(t, "plan without.yaml", 0, "a script needs --yes")
+	l.expect(t, "apply other.yaml without.yaml", 1, "without.yaml: warning: db no longer has the volume data")
+	l.expect(t, "tree other", 1, "no tree")
+	l.expect(t, "tree lab --file", 0, "data")
+	l.expect(t, "apply without.yaml --yes", 0, "db no longer has the volume data")
+	l.expect(t, "apply without.yaml", 0, "no changes")
+
+	l.expect(t, "apply compose.yaml --env-file prod.env", 0, "")
+	l.expect(t, "apply compose.yaml", 1, "the variable TIME has a value")
+	l.expect(t, "apply compose.yaml --yes", 0, "")
+	l.expect(t, "apply compose.yaml --safe", 0, "")
+}
+
 // typed runs a command at a terminal, where an answer is typed.
 func (l live) typed(t *testing.T, line, answer string) (out string, code int) {
 	t.Helper()

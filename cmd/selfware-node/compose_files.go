@@ -47,7 +47,7 @@ func findComposeInput(c *cli.Context) (*composeInput, error) {
 		return nil, err
 	}
 	if !compose.IsFile(data) {
-		return nil, refuseFlags(c, "needs a Compose file, and "+files[0]+" is not one", "project-name", "env-file", "profile", "no-build", "safe")
+		return nil, refuseFlags(c, "needs a Compose file, and "+files[0]+" is not one", "project-name", "env-file", "profile", "no-build")
 	}
 	for _, file := range files[1:] {
 		more, _ := peekFile(c, file) // the conversion reports a file that cannot be read

@@ -97,6 +97,8 @@ type Project struct {
 	Incomplete []string
 	// LookUp finds a variable in the environment or in .env.
 	LookUp composeenv.LookUp
+
+	setVariables, emptyVariables map[string]bool // see variable_use.go
 }
 
 // Problem is a part of a file that was not used, or is empty.
@@ -126,7 +128,7 @@ type fileContent struct {
 // Load reads a compose file, and the files that Compose would read with it.
 func Load(in Input) (*Project, error) {
 	l := &loader{
-		Input: in, project: &Project{Environment: make(map[string]string)},
+		Input: in, project: &Project{Environment: make(map[string]string), setVariables: make(map[string]bool), emptyVariables: make(map[string]bool)},
 		files: map[string]fileContent{in.inputPath(): {text: in.Text}}, noted: make(map[string]bool),
 		extends: make(map[string][]*Value),
 	}
@@ -164,9 +166,10 @@ func (l *loader) loadProject() error {
 	}
 	l.project.LookUp = s.lookUp
 	l.project.Other = root.withoutKey("services").withoutKey("name")
-	profiles := strings.Split(s.valueOf("COMPOSE_PROFILES"), ",")
-	if len(l.Profiles) > 0 {
-		profiles = slices.Clone(l.Profiles)
+	listed, profiles := s.valueOf("COMPOSE_PROFILES"), slices.Clone(l.Profiles)
+	if len(profiles) == 0 {
+		l.noteGeneralUse("COMPOSE_PROFILES", listed)
+		profiles = strings.Split(listed, ",")
 	}
 	for i := range profiles {
 		profiles[i] = strings.TrimSpace(profiles[i])
@@ -220,6 +223,7 @@ func (l *loader) findFiles(s *scope) []string {
 // run in the folder of the input, but it might also run in the current folder.
 func (l *loader) findListedFiles(s *scope) []string {
 	list := s.valueOf("COMPOSE_FILE")
+	l.noteGeneralUse("COMPOSE_FILE", list)
 	if list == "" {
 		return nil
 	}

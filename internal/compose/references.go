@@ -193,6 +193,7 @@ func (s *scope) resolveInheritedVariables(environment *Value) {
 			continue
 		}
 		if value, isSet := s.lookUp(v.Key); isSet && s.countWork(len(value)) {
+			s.noteUse(v.Key, value)
 			environment.Items[i] = &Value{Key: v.Key, Text: value, Template: "$" + v.Key, File: v.File, Line: v.Line}
 		}
 	}

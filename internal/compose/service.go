@@ -42,6 +42,8 @@ type Service struct {
 	Dependencies []Dependency
 	// HostNames are the names by which other services reach this one.
 	HostNames []string
+
+	emptyInherited []string // see variable_use.go
 }
 
 // Variable is an entry of environment.
@@ -108,6 +110,7 @@ func (s *scope) decodeService(v, secrets, configs *Value, activeProfiles []strin
 	}
 	service.Environment = s.decodeEnvironment(v.Get("environment"))
 	service.EnvFiles = s.readEnvFiles(v.Get("env_file"), service.Environment)
+	s.noteInheritedVariables(service)
 	return service
 }
 

@@ -63,7 +63,7 @@ func (l *loader) parseEnvFile(path string, overrides, earlier composeenv.LookUp)
 	if err != nil {
 		return nil, err
 	}
-	entries, err := composeenv.Parse(text, overrides, earlier)
+	entries, err := l.parseAndNoteUses(text, overrides, earlier)
 	if errors.Is(err, composeenv.ErrTooLarge) {
 		l.countWork(maxWork / 4) // more than the text that was produced
 	}
@@ -167,7 +167,7 @@ func (s *scope) interpolateText(v *Value) string {
 		if value != "" && name != projectNameVariable {
 			v.Template = v.Text
 		}
-		if value == "" {
+		if !s.noteUse(name, value) {
 			v.EmptyVariables = append(v.EmptyVariables, name)
 		}
 		return value, isSet

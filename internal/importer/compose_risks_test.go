@@ -13,6 +13,11 @@ import (
 // listRisks deploys the service a with a .env, and then with other keys and the given .env.
 func listRisks(t *testing.T, before, after, dotenv string) risk.List {
 	t.Helper()
+	return composedeploy.ListRisks(compareDeploys(t, before, after, dotenv))
+}
+
+func compareDeploys(t *testing.T, before, after, dotenv string) composedeploy.Comparison {
+	t.Helper()
 	convert := func(keys, dotenv string) *composedeploy.Project {
 		dir := writeProject(t, map[string]string{compose.ClusterFile: "name: shop", ".env": dotenv})
 		p, text := convertFlat(dir, imageCase{keys: keys, others: "b: {image: b}"}, compose.Flags{})
@@ -21,7 +26,8 @@ func listRisks(t *testing.T, before, after, dotenv string) risk.List {
 		}
 		return p
 	}
-	running, next := convert(before, "PW=v1").Tree, convert(after, dotenv)
+	first, next := convert(before, "PW=v1\nNET=10.1.0.0/16\nN=3\nURL=db://${PW}@db"), convert(after, dotenv)
+	running := first.Tree
 	running.ReplaceValuesToEncrypt(func(_, _ string) string { return tree.EncryptedName("shop", "old") })
 	c := risk.Comparison{Running: running, Next: next.Tree}
 	running.EachProgram(func(_ string, p *tree.Program) {
@@ -29,7 +35,7 @@ func listRisks(t *testing.T, before, after, dotenv string) risk.List {
 			c.Volumes = append(c.Volumes, v.FullName("shop", ""))
 		}
 	})
-	return composedeploy.ListRisks(composedeploy.Comparison{Comparison: c, Services: next.Services})
+	return composedeploy.Comparison{Comparison: c, Compose: next.Compose, Services: next.Services, RunningVariables: first.Compose.ListSetVariables()}
 }
 
 func TestRisksOfEdits(t *testing.T) {
@@ -198,20 +204,6 @@ func checkRisks(t *testing.T, cases []editCase) {
 			if risks := listRisks(t, keys, keys, "PW=v1"); len(risks) > 0 {
 				t.Errorf("unchanged %s gives %q", keys, risks)
 			}
-		}
-	}
-}
-
-func TestValuesThatFallBackAreRisks(t *testing.T) {
-	for _, keys := range []string{
-		"environment: {A: '${PW:-dev}'}", "environment: ['A=x${PW-}']", "environment: [PW]", "env_file: .env", "image: 'a:${PW:-latest}'",
-		"command: 'db --password ${PW:-dev}'", "x-selfware: {env: {A: '${PW:-dev}'}}",
-	} {
-		if risks := listRisks(t, keys, keys, "OTHER=1"); len(risks) != 1 || !strings.Contains(risks[0].Remedy, "set PW in") {
-			t.Errorf("%s without a value gives %q", keys, risks)
-		}
-		if risks := listRisks(t, keys, keys, "PW=v2"); len(risks) > 0 {
-			t.Errorf("%s with another value gives %q", keys, risks)
 		}
 	}
 }

@@ -101,7 +101,7 @@ func (l *comparer) addLostVolumes(name string, old, now *tree.Program) {
 		case !l.HasVolume(v.Name):
 		case i < 0:
 			l.risks.AddHarmful(name+" no longer has the volume "+v.Name+", so it cannot read that data",
-				"keep "+v.Name+" in the volumes of "+name)
+				"keep `"+v.Name+"` in the volumes of "+name)
 		case isInFiles && now.Volumes[i].Path != v.Path:
 			l.risks.AddHarmful(name+" no longer has the volume "+v.Name+" at "+v.Path+", so it cannot read that data there",
 				"keep that path in the volumes of "+name)

@@ -1,0 +1,106 @@
+package compose
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/compose/composeenv"
+)
+
+// This file finds out which variables a project has a value for, and which it lacks. An empty variable counts as missing,
+// because that is what a CI system makes of a secret that it does not have.
+
+// EnvFilePrefix distinguishes an entry of an env_file from a variable of the project with the same name.
+const EnvFilePrefix = "env_file."
+
+// noteUse records that the project has used a variable, and reports whether it has a value.
+func (l *loader) noteUse(name, value string) (hasValue bool) {
+	if value != "" && name != projectNameVariable {
+		l.project.setVariables[name] = true
+	}
+	return value != ""
+}
+
+// noteGeneralUse is noteUse for a variable that no single key refers to, such as one inside an env file.
+func (l *loader) noteGeneralUse(name, value string) {
+	if !l.noteUse(name, value) {
+		l.project.emptyVariables[name] = true
+	}
+}
+
+// parseAndNoteUses is composeenv.Parse, and calls noteGeneralUse for the variables that the values refer to.
+func (l *loader) parseAndNoteUses(text string, overrides, earlier composeenv.LookUp) ([]composeenv.Entry, error) {
+	isUsed, own := make(map[string]bool), make(map[string]string)
+	entries, err := composeenv.Parse(text, func(name string) (string, bool) {
+		isUsed[name] = true
+		return overrides(name)
+	}, earlier)
+	for _, e := range entries {
+		own[e.Name] = e.Value
+	}
+	for _, name := range slices.Sorted(maps.Keys(isUsed)) {
+		value, _ := composeenv.FirstOf(overrides, composeenv.FromMap(own), earlier)(name)
+		l.noteGeneralUse(name, value)
+	}
+	return entries, err
+}
+
+// noteInheritedVariables notes the variables that a service names without a value, in its environment or its build arguments.
+func (s *scope) noteInheritedVariables(service *Service) {
+	lookUp := composeenv.FirstOf(s.LookUpEnv, s.inDotenv)
+	for _, v := range slices.Concat(service.Settings.Get("environment").Items, service.Settings.Get("build").Get("args").Items) {
+		name := v.Key
+		if name == "" && !strings.Contains(v.Text, "=") { // an item of a list
+			name = v.Text
+		} else if !v.IsNull {
+			continue
+		}
+		if value, _ := lookUp(name); !s.noteUse(name, value) {
+			service.emptyInherited = append(service.emptyInherited, name)
+		}
+	}
+}
+
+// ListSetVariables returns the names of the variables for which the project has used a value, sorted. The entries of the
+// services' env files have EnvFilePrefix.
+func (p *Project) ListSetVariables() []string {
+	names := maps.Clone(p.setVariables)
+	for _, s := range p.Services {
+		for _, f := range s.EnvFiles {
+			for _, e := range f.Entries {
+				if s.IsEnabled && e.Value != "" {
+					names[EnvFilePrefix+e.Name] = true
+				}
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+// IsSet reports whether the project has used a value of a variable.
+func (p *Project) IsSet(name string) bool { return p.setVariables[name] }
+
+// ListEmptyVariables returns the variables without a value that the project refers to outside its services.
+func (p *Project) ListEmptyVariables() []string {
+	names := slices.Collect(maps.Keys(p.emptyVariables))
+	for _, v := range p.Other.Items {
+		if !strings.HasPrefix(v.Key, "x-") || strings.HasPrefix(v.Key, "x-selfware") { // an anchor counts where it is used
+			names = append(names, v.ListEmptyVariables()...)
+		}
+	}
+	return names
+}
+
+// ListEmptyVariables returns the variables without a value that a service refers to.
+func (s *Service) ListEmptyVariables() []string {
+	return append(s.Settings.ListEmptyVariables(), s.emptyInherited...)
+}
+
+// ListEmptyVariables returns the EmptyVariables of v and of all values inside it.
+func (v *Value) ListEmptyVariables() (names []string) {
+	for inner := range v.All() {
+		names = append(names, inner.EmptyVariables...)
+	}
+	return names
+}
