@@ -93,11 +93,23 @@ func (tm *team) startDeploy(next commit) *command {
 		return apply
 	}
 	if listsRiskToUploads(apply.output) {
+		tm.requireRefusal("", args...)
 		tm.giveUpUploads()
 	}
 	apply = tm.startCommand(append(args, "--yes")...)
 	tm.waitForRevision(before, apply)
 	return apply
+}
+
+// requireRefusal deploys as a script does. The command must fail and name the cause, unless it is the previous version's.
+func (tm *team) requireRefusal(cause string, args ...string) {
+	if tm.program != tm.binary {
+		return
+	}
+	apply := tm.startCommand(args...)
+	<-apply.done
+	isRefused := !apply.succeeded && strings.Contains(apply.output, "nothing was applied") && strings.Contains(apply.output, cause)
+	tm.require(scriptIsRefused, isRefused, apply.String())
 }
 
 // changesOnlyCode reports whether next has the same form as each commit that the cluster may have at the moment.
@@ -180,6 +192,7 @@ func (tm *team) acceptRelease(c commit, succeeded *command) {
 
 // repeatApply applies the checkout again. The rule is broken if a worker has restarted since the status before.
 func (tm *team) repeatApply(r rule, before apitype.TreeStatus) (after apitype.TreeStatus) {
+	tm.requireRefusal("the variable PLACE", "apply", "compose.yaml", "--env-file", "empty.env")
 	apply := tm.mustRun("apply", "compose.yaml", "--wait", "--safe")
 	after = tm.fetchTree()
 	restarted := slices.DeleteFunc(listRestarted(before, after), func(path string) bool {

@@ -30,6 +30,7 @@ const (
 	updateIsUndone   rule = "8: an update that breaks a service that served is rolled back, or halted as the manual says"
 	revertWorks      rule = "8: a halted update offers a rollback, which brings the site back"
 	codeIsSafe       rule = "9: --safe accepts a change of only the code"
+	scriptIsRefused  rule = "10: a script that lacks a variable or drops the uploads is refused"
 	// commandWorks keeps a binary that refuses everything from passing.
 	commandWorks rule = "0: a valid command succeeds"
 )
@@ -37,7 +38,7 @@ const (
 var allRules = []rule{
 	commandWorks, uploadsStay, noPause, shortPause, versionServes, outageIsReported,
 	migrationGoesOn, oneMigration, migrationFirst, repairWorks, repeatIsIdle, upgradeIsIdle,
-	filesStay, filesAreRestored, rowsStay, updateIsUndone, revertWorks, codeIsSafe,
+	filesStay, filesAreRestored, rowsStay, updateIsUndone, revertWorks, codeIsSafe, scriptIsRefused,
 }
 
 // verdict is the result of one history.

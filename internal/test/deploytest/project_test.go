@@ -132,7 +132,7 @@ x-selfware-volumes:
   {{if eq .Database "folder"}}./data: data{{end}}
 x-app: &app
   image: docker-archive:{{.Image}}
-  environment: {SETTING: "{{.Setting}}", DATABASE: "db:5432"}
+  environment: {SETTING: "{{.Setting}}", DATABASE: "db:5432", PLACE: "${PLACE:-laptop}"}
   secrets: [key]
   depends_on: {migrate: {condition: service_completed_successfully}}
 services:
@@ -205,7 +205,9 @@ type checkout struct {
 func newCheckout(t *testing.T, tools string) *checkout {
 	c := &checkout{t: t, dir: t.TempDir(), tools: tools, images: make(map[string]string)}
 	c.runGit("init")
-	c.writeFile(".gitignore", "/key\n*.db\n")
+	c.writeFile(".gitignore", "/key\n*.db\n*.env\n")
+	c.writeFile(".env", "PLACE=production\n")
+	c.writeFile("empty.env", "")
 	c.strayLog = recordDevelopersLog(t)
 	return c
 }
