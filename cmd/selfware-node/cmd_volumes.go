@@ -46,11 +46,16 @@ func volumesCommand() *cli.Command {
 				Description: "   Without FILE, the archive is read from standard input. The tree need not exist yet, so you can import\n" +
 					"   data before the first apply. A child that runs on the volume must be stopped first. If the import\n" +
 					"   fails, the volume is unchanged.\n\n" +
-					"   With --compose, name a tree instead of a volume. Each volume that `import --edition 2` gives that tree is\n" +
-					"   filled from the project's folder or from Docker's volume. Run it on the project's machine, after\n" +
-					"   `docker compose stop`, as a user who may read the data.",
+					"   With --compose, name a tree or one of its volumes. Each volume is filled from the project's folder or from\n" +
+					"   Docker's volume. Run it on the project's machine, after `docker compose stop`, as a user who may read the\n" +
+					"   data. With --flat, or if the project has a compose.selfware.yaml, the volumes are those of `apply`. Otherwise\n" +
+					"   they are those of `import --edition 2`.",
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "compose", Usage: "copy the data of the project in this Compose `FILE`"},
+					&cli.BoolFlag{Name: "flat", Usage: "with --compose: convert the project as apply does", DisableDefaultText: true},
+					&cli.StringSliceFlag{Name: "merge", Usage: "with --flat: merge this Compose `FILE` too; may be given several times"},
+					&cli.StringSliceFlag{Name: "env-file", Usage: "with --flat: fill in variables from this `FILE` instead of .env; may be given several times"},
+					&cli.StringSliceFlag{Name: "profile", Usage: "with --flat: include the services of this `PROFILE`; may be given several times"},
 					&cli.StringFlag{Name: "node", Usage: "put the volume on this `NODE` (default: its current node, or else a suitable node)"},
 					&cli.BoolFlag{Name: "replace", Usage: "replace the data of an existing volume", DisableDefaultText: true},
 				},
@@ -254,6 +259,9 @@ func importVolume(c *cli.Context, cl *client.Client) error {
 	if c.IsSet("compose") {
 		return importComposeVolumes(c, cl)
 	}
+	if err := refuseFlags(c, "needs --compose", "flat", "merge", "env-file", "profile"); err != nil {
+		return err
+	}
 	name, err := volumeArgument(c)
 	if err != nil {
 		return err
@@ -270,18 +278,18 @@ func importVolume(c *cli.Context, cl *client.Client) error {
 	case isTerminal(os.Stdin):
 		return usagef("cannot read an archive from a terminal: name a FILE, or redirect the input")
 	}
-	return sendArchive(c, cl, name, archive, c.Bool("replace"))
+	return sendArchive(c, cl, name, archive, client.ImportOptions{Node: c.String("node"), Replace: c.Bool("replace")})
 }
 
 // sendArchive fills a volume from an archive, and prints the result.
-func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Reader, replace bool) error {
-	if replace {
+func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Reader, o client.ImportOptions) error {
+	if o.Replace {
 		warnOfLostHomes(c, cl, name)
 	}
 	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the import of " + name, waiting: progress.Begin(c.Context, "the import of "+name)}
 	defer counter.waiting.End()
-	done, err := cl.ImportVolume(c.Context, name, io.TeeReader(archive, counter), client.ImportOptions{Node: c.String("node"), Replace: replace})
+	done, err := cl.ImportVolume(c.Context, name, io.TeeReader(archive, counter), o)
 	if err != nil {
 		return err
 	}

@@ -73,6 +73,9 @@ type Project struct {
 	Name string
 	// NormalizedName is the name of the project or of its folder, as Compose uses it in the names of images.
 	NormalizedName string
+	// NamesInDocker has the names under which Docker may know the project, the most likely first. Compose may have run without
+	// Flags.ProjectName and without ClusterFile.
+	NamesInDocker []string
 	// Files are the files to give to Compose with -f, relative to Input.Dir.
 	Files []string
 	// EnvFiles has the absolute paths of the existing env files that any file or COMPOSE_ENV_FILES names, even if they are not used.

@@ -49,6 +49,9 @@ func (v *Value) yieldAll(yield func(*Value) bool) bool {
 	return yield(v) && !slices.ContainsFunc(v.Items, func(item *Value) bool { return !item.yieldAll(yield) })
 }
 
+// IsTrue reports whether Compose reads v as true.
+func (v *Value) IsTrue() bool { return isTrue(v.Text) }
+
 // HasOutsideText reports whether .env or the environment has supplied a part of v.
 func (v *Value) HasOutsideText() bool {
 	return v.Template != "" || slices.ContainsFunc(v.Items, (*Value).HasOutsideText)

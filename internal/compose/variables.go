@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -123,14 +124,34 @@ func (s *scope) setProjectName(documents []*Value) {
 		s.noteIncomplete(v.UnsetVariable != "", v.labelWithPosition("name"))
 	}
 	s.project.Name = name
-	normalized := strings.Map(func(r rune) rune {
+	s.project.NormalizedName = normalizeName(cmp.Or(name, filepath.Base(s.dir)))
+	s.project.NamesInDocker = s.listNamesInDocker(documents)
+	s.lookUp = composeenv.FirstOf(composeenv.FromMap(map[string]string{projectNameVariable: s.project.NormalizedName}), s.lookUp)
+}
+
+// listNamesInDocker returns Project.NamesInDocker.
+func (s *scope) listNamesInDocker(documents []*Value) []string {
+	if name := s.valueOf(projectNameVariable); name != "" {
+		return slices.Compact([]string{normalizeName(name), s.project.NormalizedName})
+	}
+	local, clusterFile := filepath.Base(s.dir), s.relativePath(FindClusterFile(s.Dir))
+	for _, document := range documents {
+		if v := document.Get("name"); v.File == "" || v.File != clusterFile {
+			name, _ := (&composeenv.Interpolator{LookUp: s.lookUp}).Interpolate(v.Text) // after an error, Compose has not run
+			local = cmp.Or(name, local)
+		}
+	}
+	return slices.Compact([]string{s.project.NormalizedName, normalizeName(local)})
+}
+
+// normalizeName returns the name of a project as Compose writes it.
+func normalizeName(name string) string {
+	return strings.TrimLeft(strings.Map(func(r rune) rune {
 		if textutil.IsAlphanumeric(r) || r == '_' || r == '-' {
 			return r
 		}
 		return -1
-	}, strings.ToLower(cmp.Or(name, filepath.Base(s.dir))))
-	s.project.NormalizedName = strings.TrimLeft(normalized, "_-")
-	s.lookUp = composeenv.FirstOf(composeenv.FromMap(map[string]string{projectNameVariable: s.project.NormalizedName}), s.lookUp)
+	}, strings.ToLower(name)), "_-")
 }
 
 // interpolateAll replaces the variables in all values, but not in keys.

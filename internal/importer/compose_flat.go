@@ -81,7 +81,6 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 		}
 	}
 	if err == nil {
-		p.NormalizedName = cmp.Or(o.NameInDocker, p.NormalizedName)
 		p.pullsImages = o.Pull
 		err = p.convertToFlatTree()
 	}
@@ -118,7 +117,7 @@ func loadFlatProject(path string, data []byte, flags compose.Flags) (*composePro
 	}
 	p := &composeProject{Project: project, src: src, d: &draft{name: project.Name, edition: src.Edition}, flat: new(flatTree)}
 	p.d.addRemark("Imported from %s (compose).", cmp.Or(strings.Join(project.Files, ", "), "standard input"))
-	p.flat.Compose, p.flat.Dir = project, src.dir
+	p.flat.Compose, p.flat.File, p.flat.Dir, p.flat.Flags = project, path, src.dir, flags
 	p.keepEnabledServices()
 	p.checkLoadedProject(flags)
 	return p, p.flat.joinErrors()

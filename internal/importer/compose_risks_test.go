@@ -157,7 +157,8 @@ func TestAdviceForAFileThatIsWritten(t *testing.T) {
 	for output, want := range map[string]string{
 		"chown: /etc/a.yml: Read-only file system":                       `{"./a.yml": scratch}`,
 		"chmod: a.yml: Read-only file system":                            `{"./a.yml": scratch}`,
-		"reading /etc/a.yml\nchown: /etc/own.yml: Read-only file system": "`user: NAME`", // it would become a folder
+		"reading /etc/a.yml\nchown: /etc/own.yml: Read-only file system": `{"./own.yml": scratch}`,
+		"chown: /etc/other.yml: Read-only file system":                   "`user: NAME`",
 	} {
 		if advice := p.AdviseOnReadOnlyError(output); !strings.Contains(advice, want) {
 			t.Errorf("%s gets the advice %q", output, advice)

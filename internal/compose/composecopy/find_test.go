@@ -58,7 +58,7 @@ func TestFindAsksDocker(t *testing.T) {
 		{"", named, "skip files: docker is not installed"},
 	} {
 		useFakeDocker(t, c.docker)
-		found, err := Find(t.Context(), &composedata.Plan{Project: "shop", Dir: "/srv/shop", Volumes: c.volumes})
+		found, err := Find(t.Context(), &composedata.Plan{NamesInDocker: []string{"shop"}, Dir: "/srv/shop", Volumes: c.volumes}, c.volumes)
 		got := fmt.Sprint(err, ". ")
 		for _, origin := range found.Origins {
 			got += fmt.Sprintf("copy %s: %s. ", origin.Volume, origin.Description)
@@ -73,7 +73,8 @@ func TestFindAsksDocker(t *testing.T) {
 }
 
 func openOnlyOrigin(t *testing.T, v *composedata.Volume) io.ReadCloser {
-	found, err := Find(t.Context(), &composedata.Plan{Project: "shop", Volumes: []*composedata.Volume{v}})
+	plan := &composedata.Plan{NamesInDocker: []string{"shop"}, Volumes: []*composedata.Volume{v}}
+	found, err := Find(t.Context(), plan, plan.Volumes)
 	must(t, err)
 	return found.Origins[0].Open(t.Context())
 }
@@ -82,7 +83,7 @@ func TestArchiveSaysWhyItBrokeOff(t *testing.T) {
 	useFakeDocker(t, dockerWithContainer("shop", false))
 	archive := openOnlyOrigin(t, &composedata.Volume{DockerName: "shop_files", Subpath: "sub"})
 	text, readErr := io.ReadAll(archive)
-	if err := archive.Close(); readErr == nil || err == nil || !strings.Contains(err.Error(), "the disk has failed") || string(text) != "part of id:/data/sub/.\n" {
+	if err := archive.Close(); readErr == nil || err == nil || !strings.Contains(err.Error(), "the disk has failed") || string(text) != "part of id:/0/sub/.\n" {
 		t.Errorf("got %q, %v and %v", text, readErr, err)
 	}
 	must(t, openOnlyOrigin(t, &composedata.Volume{Path: t.TempDir(), HasContent: true}).Close()) // a refusal by the cluster is no fault of the archive

@@ -91,11 +91,10 @@ func describeMounts(p *Plan) string {
 
 func TestWhatMountsBecome(t *testing.T) {
 	for name, c := range map[string]struct{ files, project, want string }{
-		"used folder":    {"state/orders", "a: ./state:/app/state", "a:/app/state=a-state"},
-		"tracked folder": {"+conf/a.conf conf/b.conf conf/__pycache__/x", "a: ./conf:/etc/a", "a:/etc/a=./conf"},
-		"placeholder":    {"+state/.gitignore state/x", "a: ./state:/s", "a:/s=a-s"},
-		"files": {"a.conf a.db acme.json +b.db +notes", "a: ./a.conf:/1 ./a.db:/2 ./acme.json:/3 ./b.db:/4 ./notes:/5",
-			"a:/1=./a.conf a:/2=a-2/a.db a:/3=a-3/acme.json a:/4=a-4/b.db a:/5=./notes"},
+		"used folder":     {"state/orders", "a: ./state:/app/state", "a:/app/state=a-state"},
+		"tracked folder":  {"+conf/a.conf conf/b.conf conf/__pycache__/x", "a: ./conf:/etc/a", "a:/etc/a=./conf"},
+		"placeholder":     {"+state/.gitignore state/x", "a: ./state:/s", "a:/s=a-s"},
+		"files":           {"a.conf acme.json +notes", "a: ./a.conf:/1 ./acme.json:/2 ./notes:/3", "a:/1=./a.conf a:/2=a-2/acme.json a:/3=./notes"},
 		"reader":          {"up/x", "web: ./up:/app/up; front: ./up:/www:ro", "front:/www=web-up,shared,ro web:/app/up=web-up,shared"},
 		"nested":          {"d/tv/x", "a: ./d:/d; b: ./d/tv:/tv ./d/tv/x:/x:ro", "a:/d=a-d,shared b:/tv=a-d/tv,shared b:/x=a-d/tv/x,shared,ro"},
 		"backup":          {"d/db/x", "db: ./d/db:/data; z: ./d:/b:ro", "db:/data=db-data,shared z:/b/db=db-data,shared,ro"},

@@ -43,12 +43,17 @@ func (pl *planner) mayBeCommitted(s *source) bool {
 // askForKind records an error that asks the user to choose the kind of s.
 func (pl *planner) askForKind(s *source, why string) {
 	s.chooseKind(Data, why)
+	pl.addRefusal(fmt.Errorf("cannot tell whether %q is code or data: %s; add `%s: {%[1]q: shipped}` to upload a read-only copy "+
+		"with each deploy, or write `data` in place of `shipped` for a volume", pl.formatPath(s), why, Extension))
+}
+
+// formatPath returns the path of s as a Compose file would name it.
+func (pl *planner) formatPath(s *source) string {
 	name, _ := filepath.Rel(pl.dir, s.path) // both are absolute
 	if name != "." && filepath.IsLocal(name) {
-		name = "./" + name
+		return "./" + name
 	}
-	pl.doubts = append(pl.doubts, fmt.Errorf("cannot tell whether %q is code or data: %s; add `%s: {%[1]q: shipped}` to upload a read-only copy "+
-		"with each deploy, or write `data` in place of `shipped` for a volume", name, why, Extension))
+	return name
 }
 
 // keepRunningMounts gives the paths that a service mounts the kinds that they have in its running program, which may be nil.
@@ -96,7 +101,11 @@ func (pl *planner) keepVolume(u *use, v tree.Volume, running *tree.Program) {
 		return
 	}
 	key := u.source.key + v.Path[len(u.Target):]
-	isWhole := v.Subfolder == "" || v.Subfolder == filepath.Base(key) && pl.sources[key] != nil && pl.sources[key].isFile && !pl.isInsideMount(key)
+	mayBeFile := v.Subfolder == filepath.Base(key) && pl.sources[key] != nil && !pl.isInsideMount(key)
+	if mayBeFile && !isPresent(key) { // its name need not look like that of a file
+		pl.sources[key].isFile = true
+	}
+	isWhole := v.Subfolder == "" || mayBeFile && pl.sources[key].isFile
 	if !isWhole || pl.mountsNamedVolume(v.Name) || u.IsReadOnly && (key != u.source.key || hasEntries(key)) {
 		return
 	}

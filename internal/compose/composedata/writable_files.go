@@ -1,7 +1,10 @@
 package composedata
 
 import (
+	"fmt"
+	"io"
 	"os"
+	"path"
 	"slices"
 
 	"github.com/selfware/selfware/tree"
@@ -9,63 +12,79 @@ import (
 
 // This file is about single files to which a service may write.
 
-// FileAsFolder is a file of this machine in whose place a service finds an empty folder.
-type FileAsFolder struct {
-	Path string
-	// Why follows the words "becomes an empty folder,". It gives the reason, and says what to do.
-	Why string
+// isRareDatabaseName matches the names of databases that isDatabaseName lacks. The volumes of running trees depend on that list.
+var isRareDatabaseName = matcher(`(?i)\.(db3|s3db|sl3|sqlitedb|ddb)$`)
+
+// hasDatabaseHeader matches the first bytes of the files of SQLite and DuckDB.
+func hasDatabaseHeader(start []byte) bool {
+	return string(start[:16]) == "SQLite format 3\x00" || string(start[8:12]) == "DUCK"
 }
 
-// planWritableFiles gives the scratch files among the mounts of a service their content, and lists the files that become
-// folders in plan. running is the service's running program, or nil.
-func (pl *planner) planWritableFiles(plan *Plan, mounts []Mount, running *tree.Program) {
+// isDatabaseFile reports whether the file s is a database, by its name here or in a container, or by its content.
+func (s *source) isDatabaseFile() bool {
+	hasName := func(name string) bool { return isDatabaseName(name) || isRareDatabaseName(name) }
+	if hasName(s.key) || slices.ContainsFunc(s.uses, func(u *use) bool { return hasName(u.Target) }) {
+		return true
+	}
+	if info, err := os.Stat(s.key); err != nil || !info.Mode().IsRegular() { // a pipe might never end
+		return false
+	}
+	f, err := os.Open(s.key)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	start := make([]byte, 16)
+	_, err = io.ReadFull(f, start)
+	return err == nil && hasDatabaseHeader(start)
+}
+
+// planWritableFiles gives the scratch files among the mounts of a service their content, and refuses the files that cannot
+// work. running is the service's running program, or nil.
+func (pl *planner) planWritableFiles(mounts []Mount, running *tree.Program) {
 	for i, m := range mounts {
 		if m.source == nil || !m.source.isFile {
 			continue
 		}
-		isNewVolume := m.Kind == Data && m.source.root == m.source && !hasWritableFolder(running, m.Target)
-		switch {
+		mounts[i].IsFile, mounts[i].IsLoneDatabase = true, isLoneDatabase(m, mounts)
+		switch name := pl.formatPath(m.source); {
+		case mounts[i].IsLoneDatabase && !keepsWritesAt(running, m.Target):
+			pl.addRefusal(fmt.Errorf("cannot mount the database %q as a single file: each restart would lose the files that it keeps "+
+				"beside it, and the rows in them; stop its program, move it with those files into a new folder that git ignores, mount "+
+				"that folder, as in `./dbdata:/dbdata`, and let the program open %q; if it is only read, add `:ro` to its mount instead",
+				name, "/dbdata/"+path.Base(m.source.path)))
 		case m.Kind == Shipped:
-			mounts[i].CanBeScratchFile = pl.canCopyFile(m.source)
-		case m.Kind == Scratch && pl.canCopyFile(m.source):
+			mounts[i].CanBeScratchFile = isPresent(m.source.key)
+		case m.Kind == Scratch && isPresent(m.source.key):
 			mounts[i].FirstContent, mounts[i].CanContentWait = m.source.path, lacksFirstContent(running, m.Target)
-		case m.Kind == Scratch:
-			plan.addFileAsFolder(m.source.path, "because "+pl.explainScratchFolder(m.source))
-		case isNewVolume && pl.isRepeatable && m.FirstContent == "": // import has a step that copies the data
-			plan.addFileAsFolder(m.source.path, explainDataFolder(m.source))
+		case m.Kind == Scratch && !lacksFirstContent(running, m.Target):
+			pl.addRefusal(fmt.Errorf("cannot copy the scratch file %q: it does not exist; create it", name))
 		}
 	}
 }
 
-// canCopyFile reports whether s is a file of which each run would get a copy, if it were Scratch.
-func (pl *planner) canCopyFile(s *source) bool {
-	return s.isFile && pl.isRepeatable && pl.isCommitted(s.key) && isPresent(s.key)
+// isLoneDatabase reports whether a service may write to a database in the file m, but does not keep the files beside it in
+// the same place. mounts has all mounts of that service.
+func isLoneDatabase(m Mount, mounts []Mount) bool {
+	showsItsFolder := func(outer Mount) bool {
+		return outer.Kind == m.Kind && !outer.IsReadOnly && outer.source != nil && outer.source != m.source &&
+			isAtSamePlace(m, outer)
+	}
+	return (m.Kind == Data || m.Kind == Host) && !m.IsReadOnly && m.source.isDatabaseFile() && !slices.ContainsFunc(mounts, showsItsFolder)
 }
 
-// explainScratchFolder says why a file that is Scratch is not copied, and what to do.
-func (pl *planner) explainScratchFolder(s *source) string {
-	switch {
-	case !pl.isRepeatable:
-		return "this tree file has no first_content for it; add that key, or apply the Compose file itself"
-	case !isPresent(s.key):
-		return "it does not exist on this machine; create it, and add it to git"
-	}
-	return "only a file that git tracks is copied; add it to git, or mount it without `scratch`"
+// isAtSamePlace reports whether the mount outer would show the source of m at its target, even without m.
+func isAtSamePlace(m, outer Mount) bool {
+	return outer.Volume == m.Volume && IsWithin(m.Target, outer.Target) && outer.source.key+m.Target[len(outer.Target):] == m.source.key
 }
 
-// explainDataFolder returns FileAsFolder.Why for a file that is Data.
-func explainDataFolder(s *source) string {
-	why := "unless `selfware-node volumes import` has copied it into its volume"
-	if isDatabaseName(s.key) {
-		why += ", and even then a restart can lose rows, because the files that a database keeps beside it are not in that volume"
+// keepsWritesAt reports whether a program, which may be nil, has a writable volume or path of the machine at target.
+func keepsWritesAt(p *tree.Program, target string) bool {
+	if p == nil || p.Container == nil {
+		return false
 	}
-	return why + "; move it into a folder of its own, and mount that folder instead"
-}
-
-func (p *Plan) addFileAsFolder(path, why string) {
-	if f := (FileAsFolder{path, why}); !slices.Contains(p.FilesAsFolders, f) {
-		p.FilesAsFolders = append(p.FilesAsFolders, f)
-	}
+	return slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return v.Path == target && !v.ReadOnly }) ||
+		slices.ContainsFunc(p.Container.Mounts, func(m tree.Mount) bool { return m.Path == target && m.Host != "" && !m.ReadOnly })
 }
 
 func isPresent(name string) bool {

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/compose/composeenv"
@@ -21,7 +20,7 @@ import (
 func loadWeb(t *testing.T, keys string) *Project {
 	dir := t.TempDir()
 	project, err := compose.Load(compose.Input{
-		Dir: dir, Name: "compose.yaml", Text: "volumes: {old: {external: true}}\nservices: {web: {" + keys + "}}", LookUpEnv: composeenv.FromMap(map[string]string{"A": "$1"}),
+		Dir: dir, Name: "compose.yaml", Text: "services: {web: {" + keys + "}}", LookUpEnv: composeenv.FromMap(map[string]string{"A": "$1"}),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -91,15 +90,6 @@ func TestUnusedHealthCheckIsNamed(t *testing.T) {
 		loadWeb(t, keys).WarnOfHealthCheck(&tree.ChildSpec{ID: "web"}, check, func(warning string) { got = warning })
 		if strings.Contains(got, line) != want {
 			t.Errorf("%s: got %q", keys, got)
-		}
-	}
-}
-
-func TestMissingExternalVolumeIsNamed(t *testing.T) {
-	p := loadWeb(t, "image: a, volumes: ['old:/old', 'new:/new']")
-	for existing, want := range map[string]int{"shop/old": 0, "blog/old": 1} {
-		if got := p.DescribeMissingVolumes(func() ([]apitype.Volume, error) { return []apitype.Volume{{Name: existing}}, nil }); len(got) != want {
-			t.Errorf("with %s, got %q", existing, got)
 		}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
-	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -21,8 +20,6 @@ type Options struct {
 	compose.Flags
 	// Pull is true if images will be read from their registries again.
 	Pull bool
-	// NameInDocker is the name under which Docker has the project's volumes and images, if that is not the name of the tree.
-	NameInDocker string
 	// FetchRunning, if it is set, returns the tree of this name, or a tree without children if there is none.
 	FetchRunning func(name string) (tree.Spec, error)
 	// FetchIsProject, if it is set, reports whether the cluster says that this running tree is a Compose project.
@@ -32,8 +29,9 @@ type Options struct {
 // Project is a Compose project with its tree.
 type Project struct {
 	Compose *compose.Project
-	// Dir is the folder of the first Compose file.
-	Dir string
+	// File is the first Compose file as the command names it, Dir is its folder, and Flags are those of the command.
+	File, Dir string
+	Flags     compose.Flags
 	// Text is the file of Tree. It has passwords in plain text.
 	Text string
 	// Tree has one worker for each service. Running is the result of Options.FetchRunning.
@@ -49,6 +47,8 @@ type Project struct {
 	FormerlyShipped []string
 	// Warnings may have duplicates.
 	Warnings []string
+
+	existing []apitype.Volume // the volumes of the cluster, which CheckVolumes has fetched if Tree has any
 }
 
 // Secret is a secret that apply sets. It has one of File, Variable and Value.
@@ -123,36 +123,6 @@ func listVolumes(t tree.Spec) (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
-}
-
-// CheckVolumes refuses to leave a volume unused while an empty volume is created, as after the renaming of a service.
-// fetch returns the volumes of the cluster.
-func (p *Project) CheckVolumes(fetch func() ([]apitype.Volume, error)) error {
-	before, after := listVolumes(p.Running), listVolumes(p.Tree)
-	if len(before) == 0 || slices.Equal(before, after) {
-		return nil
-	}
-	existing, err := fetch()
-	if err != nil {
-		return err
-	}
-	exists := func(name string) bool {
-		return slices.ContainsFunc(existing, func(v apitype.Volume) bool { return strings.HasPrefix(v.Name+"/", p.Tree.Name+"/"+name+"/") })
-	}
-	unused := slices.DeleteFunc(slices.Clone(before), func(name string) bool { return slices.Contains(after, name) || !exists(name) })
-	created := slices.DeleteFunc(after, func(name string) bool { return slices.Contains(before, name) || exists(name) })
-	if len(unused) == 0 || len(created) == 0 {
-		return nil
-	}
-	service, target := "SERVICE", "PATH"
-	if i := slices.IndexFunc(p.Data.Volumes, func(v *composedata.Volume) bool { return v.Name == created[0] }); i >= 0 && len(unused)+len(created) == 2 {
-		service, target = p.Data.Volumes[i].Service, p.Data.Volumes[i].Target
-	}
-	return fmt.Errorf("cannot apply %s: the data in the volume %s would be left unused, while %s would start empty\n"+
-		"to keep the data, add `services: {%s: {volumes: [\"%s:%s\"]}}` to %s\n"+
-		"to start empty, keep the old data mounted for one deploy: add `%s` to %[7]s, apply, and then remove it again",
-		p.Tree.Name, textutil.AndList(unused), textutil.AndList(created), service, unused[0], target, compose.ClusterFile,
-		p.formatSpareMounts(unused, created[0]))
 }
 
 // StartTime returns how long the services may take to start, each after those that it depends on.

@@ -1,0 +1,30 @@
+package composedata
+
+import (
+	"io/fs"
+	"path/filepath"
+)
+
+// findUntrackedFile is Plan.FindUntrackedFile.
+func (pl *planner) findUntrackedFile(v *Volume) (found string) {
+	if !v.HasContent {
+		return ""
+	}
+	top := resolveLinks(v.Path)
+	_ = filepath.WalkDir(top, func(name string, entry fs.DirEntry, err error) error { // it returns no error of its own
+		own := pl.sources[name]
+		isElsewhere := own != nil && name != top && (own.kind != Data || &own.root.volume != v)
+		switch {
+		case err != nil: // a container has probably written what this user may not read
+		case entry.IsDir() && (isElsewhere || entry.Name() == ".git"):
+			return fs.SkipDir
+		case entry.IsDir(), isElsewhere, entry.Type()&fs.ModeSocket != 0:
+			return nil
+		case isPlaceholder(entry.Name()), entry.Name() == ".DS_Store", pl.git.tracksAny(name):
+			return nil
+		}
+		found = v.Path + name[len(top):]
+		return fs.SkipAll
+	})
+	return found
+}
