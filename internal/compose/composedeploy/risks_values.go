@@ -27,7 +27,8 @@ func (l *riskList) addMissingVariables(before, after map[string]*tree.ChildSpec)
 		missing = append(missing, l.keepLostVariables(l.Compose.ListEmptyVariables())...)
 	}
 	slices.Sort(missing)
-	switch missing = slices.Compact(missing); len(missing) {
+	missing = slices.Compact(missing)
+	switch len(missing) {
 	case 0:
 	case 1:
 		l.AddHarmful("the variable "+missing[0]+" has a value in the running revision, but is missing now, so its default would replace that value",
