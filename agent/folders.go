@@ -15,15 +15,35 @@ import (
 // This file gives a process its shipped files and its volumes. The runner waits for them.
 
 // foldersOf returns the folders of a child, or nil if it has none.
-func (a *Agent) foldersOf(path, instance string, p *tree.Program) *claim.Folders {
+func (a *Agent) foldersOf(path, instance string, p *tree.Program, shared *tree.VolumeUses) *claim.Folders {
 	if a.cfg.Folders == nil || len(p.Files)+len(p.Volumes) == 0 && p.Container == nil {
 		return nil
 	}
 	f := a.cfg.Folders(tree.TreeName(path), instance, p)
-	if f != nil && f.WorkDir != "" {
+	if f == nil {
+		return nil
+	}
+	if f.WorkDir != "" {
 		f.Child = path
 	}
+	for i, v := range p.Volumes {
+		if v.Shared {
+			f.Volumes[i].AllUses = listUsesOfVolume(v.Name, p, shared)
+		}
+	}
 	return f
+}
+
+// listUsesOfVolume returns claim.Volume.AllUses for a shared volume of p. shared is nil if the leader runs version 0.8. The volume
+// then waits for the content of p, and for that of any child that writes to all of it.
+func listUsesOfVolume(name string, p *tree.Program, shared *tree.VolumeUses) []tree.VolumeUse {
+	if shared == nil {
+		shared = &tree.VolumeUses{List: []tree.VolumeUse{{Volume: name, Content: tree.UnknownContent}}}
+		for _, v := range p.Volumes {
+			shared.List = append(shared.List, p.DescribeUse(v))
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(shared.List), func(u tree.VolumeUse) bool { return u.Volume != name || u.Content == "" })
 }
 
 // withFolderVariables returns values together with the variables that hold the paths of the folders of p.
@@ -96,7 +116,7 @@ func (a *Agent) updateWaitingStarts(orders []link.Order) {
 	for i := range orders {
 		o := &orders[i]
 		if o.Action != tree.Halt && o.Program != nil && len(o.Program.Volumes) > 0 {
-			a.opt.folderUpdater.updateFolders(o.Ref, a.foldersOf(o.Path, o.Instance, o.Program))
+			a.opt.folderUpdater.updateFolders(o.Ref, a.foldersOf(o.Path, o.Instance, o.Program, o.SharedUses))
 		}
 	}
 }

@@ -88,6 +88,7 @@ func compareFolders(before, after *folder.Manifest) fileapi.FilesPreview {
 	paths := slices.Concat(diff.Added, diff.Changed, diff.Removed)
 	slices.SortFunc(paths, folder.ComparePaths)
 	p := fileapi.FilesPreview{Changes: []fileapi.FileChange{}}
+	listed := make(map[string]int) // by kind, so that many new files do not hide a changed one
 	for _, path := range paths {
 		change := fileapi.FileChange{Path: path}
 		// A file may have replaced a folder, or a folder a file.
@@ -104,8 +105,9 @@ func compareFolders(before, after *folder.Manifest) fileapi.FilesPreview {
 		default:
 			continue
 		}
-		if len(p.Changes) < fileapi.MaxListedChanges {
+		if listed[change.Kind] < fileapi.MaxListedChanges {
 			p.Changes = append(p.Changes, change)
+			listed[change.Kind]++
 		}
 	}
 	return p

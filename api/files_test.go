@@ -97,7 +97,7 @@ func TestPreviewUploadsNothing(t *testing.T) {
 	defer d.Close()
 	p := must(d.Previews(t.Context()))(t)[0][0]
 	first := []fileapi.FileChange{{Kind: "change", Path: "api"}, {Kind: "remove", Path: "old"}, {Kind: "add", Path: "old/000"}}
-	if p.Bytes != 12 || p.Added != 100 || p.Changed != 1 || p.Removed != 1 || len(p.Changes) != 100 || !slices.Equal(p.Changes[:3], first) {
+	if p.Bytes != 12 || p.Added != 100 || p.Changed != 1 || p.Removed != 1 || len(p.Changes) != 102 || !slices.Equal(p.Changes[:3], first) {
 		t.Errorf("%+v", p)
 	}
 	if w.holders(p.Digest) != 0 {

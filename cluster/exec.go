@@ -37,6 +37,8 @@ func orderOnNode(v fsm.View, worker, nodeID string) (tree.Order, error) {
 	status, _ := t.Child(worker)
 	program := *t.Program(worker)
 	order := tree.Order{Ref: tree.Ref{Path: worker, Epoch: status.Epoch}, Program: &program}
+	spec := t.Spec()
+	order.SharedUses = spec.ListSharedUses(&program)
 	if t.Kin(worker) != "" {
 		order.Instance = path.Base(worker)
 	}

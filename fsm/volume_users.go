@@ -117,7 +117,8 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 		// While an update makes a volume shared or undoes that, its users must not wait for each other to exit.
 		program.Volumes[i].Shared = wanted.Shared || s.volumeGroups[name].IsShared(name)
 	}
-	o.Program = &program
+	spec := s.trees[treeName].Spec()
+	o.Program, o.SharedUses = &program, spec.ListSharedUses(&program)
 	c, found := s.trees[treeName].Find(o.Path)
 	return usable || !found || c.Epoch() != o.Epoch || c.Phase() == tree.PhaseStopping
 }

@@ -41,9 +41,9 @@ func mountsEntry() entry[draft] {
 func firstContentEntry() entry[draft] {
 	e := bind(entry[draft]{name: "first_content", workerOnly: true, restarts: true, field: "Container.FirstContent",
 		examples: []any{map[string]any{"/var/cache/nginx": "./defaults"}},
-		doc: "Shipped files for a volume or a scratch folder, by its path inside the container. Each start " +
-			"[copies those that are missing](images.md#first-content). Sources are as in `mounts`, except `host`. " +
-			"With a single file, the path in `scratch` is a writable copy of that file."},
+		doc: "Shipped files for a volume or a scratch folder, by its path inside the container. A volume gets them " +
+			"[once, when it is new](images.md#first-content), and a scratch folder at each start. " +
+			"Sources are as in `mounts`, except `host`. With a single file, the path in `scratch` is a writable copy of that file."},
 		mountsKind(mountKind()), nil, func(d *draft) *[]tree.Mount { return &d.container.FirstContent })
 	e.summarize = func(d *draft) string { return summarizeMounts(d.container.FirstContent) }
 	return e

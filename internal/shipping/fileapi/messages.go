@@ -2,7 +2,7 @@ package fileapi
 
 import "github.com/selfware/selfware/internal/shipping/folder"
 
-// MaxListedChanges limits FilesPreview.Changes.
+// MaxListedChanges limits the entries of each kind in FilesPreview.Changes.
 const MaxListedChanges = 100
 
 // TreeFiles is what a command must know before it uploads the files of a tree.
@@ -42,7 +42,7 @@ type FilesPreview struct {
 	Added   int          `json:"added"`
 	Changed int          `json:"changed"`
 	Removed int          `json:"removed"`
-	Changes []FileChange `json:"changes" doc:"The first 100 files that differ"`
+	Changes []FileChange `json:"changes" doc:"The first 100 files of each kind"`
 }
 
 // FileChange is a file or a link that differs between two folders.

@@ -91,8 +91,12 @@ func (c *Copier) Finish(ctx context.Context, dir string) error {
 		return c.copyAtOnce(ctx, dir)
 	}
 	owners, readErr := readRecord(filepath.Join(c.source, dataFolder))
+	content, contentErr := readContentRecord(filepath.Join(c.source, dataFolder))
 	source, statErr := os.Stat(c.source)
-	if err := cmp.Or(err, readErr, statErr); err != nil {
+	if err := cmp.Or(err, readErr, contentErr, statErr); err != nil {
+		return err
+	}
+	if err := writeContentRecord(c.target.root, content); err != nil {
 		return err
 	}
 	return cmp.Or(os.Chown(dir, -1, int(statOf(source).Gid)), os.Chmod(dir, source.Mode()), writeRecord(c.target.root, owners))

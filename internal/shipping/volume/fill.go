@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -111,25 +110,6 @@ func fillFromImage(path string, f filling, u Use, user *owner) error {
 			return err
 		}
 		return giveFilesOfTopOwner(dir, *user)
-	})
-}
-
-// FillFromFiles copies shipped files into the volume at path, if the volume has no files. The copy is writable, and
-// belongs to the owner of the volume.
-func FillFromFiles(path string, content fs.FS) error {
-	defer lockPreparation(path)()
-	if err := finishFilling(path); err != nil {
-		return err
-	}
-	top, err := readOwner(path)
-	if err != nil {
-		return err
-	}
-	return fillInPlace(path, filling{}, func(dir string) error {
-		if err := os.CopyFS(dir, content); err != nil {
-			return err
-		}
-		return giveFilesOfTopOwner(dir, top)
 	})
 }
 

@@ -5,13 +5,16 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/container/firstcontent"
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/tree"
 )
 
 const appUser = layout.FirstID + 999
@@ -41,10 +44,73 @@ func writeEntries(t *testing.T, entries string) string {
 	return dir
 }
 
-// prepareAndExpect prepares a volume, and compares files with entries such as file=text.
+// newVolume returns the data folder of a volume that has just been created.
+func newVolume(t *testing.T) string {
+	t.Helper()
+	data := filepath.Join(t.TempDir(), dataFolder)
+	if err := os.Mkdir(data, privateMode); err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+// inOneTree returns uses as a node gets them from one revision of a tree.
+func inOneTree(uses ...Use) []Use {
+	var all []tree.VolumeUse
+	for i, u := range uses {
+		uses[i].GID, uses[i].Own = u.UID, tree.VolumeUse{Subfolder: u.Subfolder, ReadOnly: u.ReadOnly, Content: u.FirstContent}
+		if u.FirstContent != "" && !slices.Contains(all, uses[i].Own) {
+			all = append(all, uses[i].Own)
+		}
+	}
+	for i := range uses {
+		uses[i].AllUses = all
+	}
+	return uses
+}
+
+// sharedUse returns the use of a container that writes to a shared volume.
+func sharedUse(subfolder, content string) Use {
+	return Use{UID: appUser, Shared: true, Subfolder: subfolder, FirstContent: content}
+}
+
+// openImage returns the folder that an image has at the path of a volume. entries is as for writeEntries.
+func openImage(t *testing.T, entries string) *os.File {
+	t.Helper()
+	image, err := os.Open(writeEntries(t, entries))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { image.Close() })
+	return image
+}
+
+// startAndExpect prepares a volume, and compares all its files with the result of listFiles.
+func startAndExpect(t *testing.T, data string, u Use, want string) {
+	t.Helper()
+	if err := PrepareForUse(data, u); err != nil {
+		t.Fatal(err)
+	}
+	if got := listFiles(t, data); got != want {
+		t.Errorf("the volume has %q, want %q", got, want)
+	}
+}
+
+// changeAsProgram deletes entries of a volume, and then adds entries as writeEntries does.
+func changeAsProgram(t *testing.T, data, deleted, added string) {
+	t.Helper()
+	var err error
+	for name := range strings.FieldsSeq(deleted) {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(data, name)))
+	}
+	if err := errors.Join(err, firstcontent.CopyOver(writeEntries(t, added), data, rootOfContainers)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// prepareAndExpect prepares a volume, and compares some files with entries such as file=text.
 func prepareAndExpect(t *testing.T, data string, u Use, entries string) {
 	t.Helper()
-	u.GID = u.UID
 	if err := PrepareForUse(data, u); err != nil {
 		t.Fatal(err)
 	}
@@ -66,74 +132,6 @@ func expectWritableByApp(t *testing.T, data, names string) {
 	}
 }
 
-func TestFirstContentReplacesOnlyStubs(t *testing.T) {
-	content := writeEntries(t, "edited=git stub=git blank= up/a=git hollow/a=git new/deep/a=git link>stub "+
-		"was-file/a=git was-folder=git full=git taken/a=git")
-	for _, isShared := range []bool{false, true} {
-		data := writeEntries(t, "edited=own stub= blank= up/1=own hollow/ was-file= was-folder/ full/1=own taken=own lock=")
-		if err := os.Chown(data, appUser, appUser); err != nil { // the image starts as root, and changes its user
-			t.Fatal(err)
-		}
-		for range 2 {
-			prepareAndExpect(t, data, Use{UID: layout.FirstID, Shared: isShared, FirstContent: content},
-				"edited=own stub=git up/1=own up/a=git hollow/a=git new/deep/a=git link=git "+
-					"was-file/a=git was-folder=git full/1=own taken=own lock=")
-			expectWritableByApp(t, data, "stub blank hollow hollow/a new/deep new/deep/a")
-		}
-	}
-}
-
-func TestFirstContentFollowsNoLink(t *testing.T) {
-	outside := writeEntries(t, "empty=")
-	data := writeEntries(t, "folder>"+outside+" file>"+outside+"/empty dangling>"+outside+"/new")
-	content := writeEntries(t, "folder/a=git folder/empty=git file=git dangling=git other=git")
-	prepareAndExpect(t, data, Use{UID: appUser, FirstContent: content}, "file= other=git")
-	if entries, err := os.ReadDir(outside); len(entries) != 1 {
-		t.Errorf("the folder outside the volume has %v: %v", entries, err)
-	}
-}
-
-func TestFirstContentSparesAFileThatIsBeingWritten(t *testing.T) {
-	data := writeEntries(t, "a=old")
-	file, err := os.Create(data + "/a")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close()
-	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, FirstContent: writeEntries(t, "a=git")}, "a=")
-}
-
-func TestFirstContentWinsOverTheImage(t *testing.T) {
-	outside, content := writeEntries(t, ""), writeEntries(t, "index=git css/a=git")
-	image, err := os.Open(writeEntries(t, "index=image built=image css>"+outside))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer image.Close()
-	for _, isShared := range []bool{false, true} {
-		data := filepath.Join(t.TempDir(), dataFolder)
-		if err := os.Mkdir(data, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if isShared { // a reader starts first
-			prepareAndExpect(t, data, Use{UID: appUser + 1, Shared: true, ReadOnly: true, FirstContent: content}, "index=git")
-		}
-		writer := Use{UID: appUser, Shared: isShared, Content: image, FirstContent: content}
-		prepareAndExpect(t, data, writer, "index=git built=image css/a=git")
-		expectWritableByApp(t, data, "index css css/a")
-	}
-	if !isEmptyFolder(outside) {
-		t.Error("the copy has followed a link of the image")
-	}
-}
-
-func TestFirstContentOfASubfolder(t *testing.T) {
-	data, content := writeEntries(t, "own=1"), writeEntries(t, "a=git")
-	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, Subfolder: "x/y", FirstContent: content}, "x/y/a=git")
-	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, Subfolder: "file", FirstContent: content + "/a"}, "file=git")
-	expectWritableByApp(t, data, "x/y x/y/a file")
-}
-
 // listFiles returns the entries of a folder that are no folders, as writeEntries takes them.
 func listFiles(t *testing.T, dir string) string {
 	t.Helper()
@@ -152,88 +150,187 @@ func listFiles(t *testing.T, dir string) string {
 	return strings.Join(files, " ")
 }
 
-func TestSideFilesStayAwayFromDatabases(t *testing.T) {
-	for name, c := range map[string]struct{ volume, shipped, want string }{
-		"beside a database": {"a.db=own", "a.db-wal=git a.db-shm=git a.db-journal=git a.db.wal=git", "a.db=own"},
-		"of any name":       {"store=own", "store-wal=git", "store=own"},
-		"behind a link":     {"real=own store>real", "store-wal=git", "real=own store=own"},
-		"an emptied log":    {"a.db=own a.db-journal=", "a.db-journal=git", "a.db=own a.db-journal="},
-		"a changed seed":    {"sub/a.db=own", "sub/a.db=git sub/a.db-wal=git", "sub/a.db=own"},
-		"without its database": {
-			"x=own", "a.db-wal=git b.SQLite3-shm=git c.duckdb.wal=git new/d.sqlite-journal=git new/y=git", "new/y=git x=own",
-		},
-		"with an empty database": {"x=own", "a.db= a.db-wal=git new/b.db= new/b.db-wal=git", "a.db= new/b.db= x=own"},
-		"a seed":                 {"x=own", "a.db=git a.db-wal=git", "a.db=git a.db-wal=git x=own"},
-		"a seed in a new folder": {"x=own", "new/a.db=git new/a.db-wal=git", "new/a.db=git new/a.db-wal=git x=own"},
-		"an emptied seed":        {"a.db=", "a.db=git a.db-wal=git", "a.db=git a.db-wal=git"},
-		"an interrupted copy":    {"a.db-wal=git", "a.db=git a.db-wal=git", "a.db=git a.db-wal=git"},
-		"other files":            {"x=own", "0001.wal=git trade-journal=git", "0001.wal=git trade-journal=git x=own"},
-		"beside a folder":        {"trade/a=own", "trade-journal=git", "trade/a=own trade-journal=git"},
-		"folders":                {"pg=own", "pg-wal/a=git a.db-wal/b=git", "a.db-wal/b=git pg=own pg-wal/a=git"},
-	} {
+func TestFirstContentEntersOnce(t *testing.T) {
+	content, later := writeEntries(t, "dir/a=git journal=git"), writeEntries(t, "journal=later new=later")
+	for _, u := range []Use{{UID: appUser}, {UID: appUser, Shared: true}, {UID: appUser, Shared: true, Content: openImage(t, "")}, {UID: 0}} {
+		data := newVolume(t)
+		u.FirstContent = content
+		startAndExpect(t, data, inOneTree(u)[0], "dir/a=git journal=git")
+		changeAsProgram(t, data, "dir journal", "")
+		startAndExpect(t, data, inOneTree(u)[0], "")
+		u.FirstContent = later
+		startAndExpect(t, data, inOneTree(u)[0], "")
+		if err := FillFromFiles(data, inOneTree(u)[0]); err != nil || !isEmptyFolder(data) {
+			t.Errorf("the volume has %q: %v", listFiles(t, data), err)
+		}
+	}
+}
+
+// Version 0.8 left the same traces as a start without first content.
+func TestUsedVolumeIsNotNewEvenIfEmpty(t *testing.T) {
+	content := writeEntries(t, "journal=git")
+	for _, earlier := range []Use{{UID: 0}, {UID: appUser}, {UID: appUser, Shared: true, ReadOnly: true}, sharedUse("x", "")} {
+		data := newVolume(t)
+		startAndExpect(t, data, earlier, "")
+		changeAsProgram(t, data, "x", "")
+		startAndExpect(t, data, inOneTree(sharedUse("", content))[0], "")
+	}
+	imported := newVolume(t)
+	if err := writeRecord(imported, ownerRecord{TopMode: new(uint32(0o755))}); err != nil {
+		t.Fatal(err)
+	}
+	startAndExpect(t, imported, inOneTree(Use{UID: appUser, FirstContent: content, Content: openImage(t, "")})[0], "")
+}
+
+func TestNewVolumeGetsAllFilesInAnyOrderOfStarts(t *testing.T) {
+	top := writeEntries(t, "icons/cart=git logo=git")
+	reader := sharedUse("", top)
+	reader.ReadOnly = true
+	for name, first := range map[string]Use{"subfolder": sharedUse("icons", top+"/icons"), "reader": reader, "no content": sharedUse("", "")} {
 		t.Run(name, func(t *testing.T) {
-			for _, isShared := range []bool{false, true} {
-				data := writeEntries(t, c.volume)
-				for range 2 {
-					prepareAndExpect(t, data, Use{UID: appUser, Shared: isShared, FirstContent: writeEntries(t, c.shipped)}, "")
-					if got := listFiles(t, data); got != c.want {
-						t.Fatalf("the volume has %s, want %s", got, c.want)
-					}
-				}
-			}
+			data, uses := newVolume(t), inOneTree(first, sharedUse("", top))
+			prepareAndExpect(t, data, uses[0], "")
+			startAndExpect(t, data, uses[1], "icons/cart=git logo=git")
+			expectWritableByApp(t, data, "logo icons icons/cart")
 		})
 	}
 }
 
-func TestSideFileSparesADatabaseThatIsBeingCreated(t *testing.T) {
-	data := writeEntries(t, "")
-	file, err := os.Create(data + "/a.db")
+func TestLaterStartBringsNoDeletedFileBack(t *testing.T) {
+	top := writeEntries(t, "icons/cart=git icons/flag= icons/\xff=git logo=git")
+	uses := inOneTree(sharedUse("", top), sharedUse("icons", top+"/icons"))
+	uses[1].Content = openImage(t, "")
+	for i := range uses {
+		data := newVolume(t)
+		prepareAndExpect(t, data, uses[i], "icons/cart=git")
+		changeAsProgram(t, data, "icons", "")
+		startAndExpect(t, data, uses[1-i], "logo=git")
+	}
+}
+
+func TestLaterDeployBringsNoFiles(t *testing.T) {
+	top := writeEntries(t, "a/1=git b/2=git")
+	a, b := sharedUse("a", top+"/a"), sharedUse("b", top+"/b")
+	data := newVolume(t)
+	startAndExpect(t, data, inOneTree(a)[0], "a/1=git")
+	for _, u := range inOneTree(a, b, sharedUse("", top)) {
+		startAndExpect(t, data, u, "a/1=git")
+	}
+
+	// The content changes before its child has started. It enters only where no program may have written.
+	data = newVolume(t)
+	startAndExpect(t, data, inOneTree(a, sharedUse("", top))[0], "a/1=git")
+	startAndExpect(t, data, inOneTree(a, sharedUse("", writeEntries(t, "a/journal=later b/2=later")))[1], "a/1=git b/2=later")
+}
+
+func TestNextStartCompletesAnInterruptedCopy(t *testing.T) {
+	data, u := newVolume(t), inOneTree(Use{UID: appUser, FirstContent: writeEntries(t, "a=git b=git")})[0]
+	err := withFirstContent(data, u, func(path string, u Use) error {
+		return errors.Join(prepareOwnerAndImageFiles(path, u), addFirstContent(path, u, contentList{"a": true}), errors.New("crash"))
+	})
+	if err == nil || listFiles(t, data) != "a=git" {
+		t.Fatalf("the volume has %q: %v", listFiles(t, data), err)
+	}
+	startAndExpect(t, data, u, "a=git b=git")
+}
+
+func TestCopiesOfAVolumeKeepItsWait(t *testing.T) {
+	top := writeEntries(t, "icons/cart=git logo=git")
+	uses := inOneTree(sharedUse("icons", top+"/icons"), sharedUse("", top))
+	runCluster(t, func(c *testCluster) {
+		c.create(c.a)
+		c.backUp()
+		startAndExpect(c.T, c.a.data(), uses[0], "icons/cart=git")
+		changeAsProgram(c.T, c.a.data(), "icons/cart", "")
+
+		copier, mirror := NewCopier(filepath.Dir(c.a.data())), c.TempDir()
+		defer copier.Close()
+		c.must(errors.Join(copier.CopyEarly(c.Context(), mirror), copier.Finish(c.Context(), mirror)))
+		startAndExpect(c.T, filepath.Join(mirror, dataFolder), uses[1], "logo=git")
+
+		c.precopy()
+		c.finishMove()
+		startAndExpect(c.T, c.home.data(), uses[1], "logo=git")
+
+		c.beginCopyingRestore(c.a) // of the backup from before the first start
+		c.freeze()
+		c.awaitSuccess()
+		c.publish()
+		c.complete()
+		startAndExpect(c.T, c.home.data(), uses[1], "")
+	})
+}
+
+func TestFirstContentReplacesOnlyStubs(t *testing.T) {
+	outside := writeEntries(t, "empty=")
+	content := writeEntries(t, "edited=git stub=git blank= up/a=git hollow/a=git new/deep/a=git link>stub "+
+		"was-file/a=git was-folder=git full=git taken/a=git folder/a=git folder/empty=git file=git dangling=git open=git")
+	data, uses := newVolume(t), inOneTree(Use{UID: layout.FirstID, Shared: true}, sharedUse("", content))
+	prepareAndExpect(t, data, uses[0], "")
+	changeAsProgram(t, data, "", "edited=own stub= blank= up/1=own hollow/ was-file= was-folder/ full/1=own taken=own lock= "+
+		"folder>"+outside+" file>"+outside+"/empty dangling>"+outside+"/new")
+	file, err := os.Create(data + "/open")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, FirstContent: writeEntries(t, "a.db=git a.db-wal=git")}, "")
-	if got := listFiles(t, data); got != "a.db=" {
-		t.Errorf("the volume has %s", got)
+	prepareAndExpect(t, data, uses[1], "edited=own stub=git up/1=own up/a=git hollow/a=git new/deep/a=git link=git "+
+		"was-file/a=git was-folder=git full/1=own taken=own lock= open=")
+	expectWritableByApp(t, data, "stub blank hollow hollow/a new/deep new/deep/a")
+	if got := listFiles(t, outside); got != "empty=" {
+		t.Errorf("the folder outside the volume has %s", got)
 	}
+}
+
+func TestFirstContentWinsOverTheImage(t *testing.T) {
+	outside, content := writeEntries(t, ""), writeEntries(t, "index=git css/a=git")
+	image := openImage(t, "index=image built=image css>"+outside)
+	for _, isShared := range []bool{false, true} {
+		data := newVolume(t)
+		uses := inOneTree(Use{UID: appUser, Shared: isShared, Content: image, FirstContent: content},
+			Use{UID: appUser + 1, Shared: true, ReadOnly: true, FirstContent: content})
+		if isShared { // a reader starts first
+			prepareAndExpect(t, data, uses[1], "index=git")
+		}
+		prepareAndExpect(t, data, uses[0], "index=git built=image css/a=git")
+		expectWritableByApp(t, data, "index css css/a")
+	}
+	if !isEmptyFolder(outside) {
+		t.Error("the copy has followed a link of the image")
+	}
+}
+
+func TestImageOfAWriterDeletesNoFirstContent(t *testing.T) {
+	reader := Use{UID: appUser, Shared: true, ReadOnly: true, FirstContent: writeEntries(t, "index=git")}
+	for _, content := range []string{"", writeEntries(t, "")} {
+		data, uses := newVolume(t), inOneTree(reader, sharedUse("", content))
+		uses[1].Content = openImage(t, "built=image")
+		startAndExpect(t, data, uses[0], "index=git")
+		prepareAndExpect(t, data, uses[1], "index=git")
+	}
+}
+
+func TestMountedFileNeverBecomesAFolder(t *testing.T) {
+	data, u := newVolume(t), inOneTree(sharedUse("x/file", writeEntries(t, "file=git")+"/file"))[0]
+	startAndExpect(t, data, u, "x/file=git")
+	changeAsProgram(t, data, "x", "")
+	startAndExpect(t, data, u, "x/file=")
+	expectWritableByApp(t, data, "x/file")
 }
 
 func TestSideFileSparesADatabaseOfTheImage(t *testing.T) {
-	image, err := os.Open(writeEntries(t, "a.db=image store=image seed=image"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer image.Close()
-	content := writeEntries(t, "a.db-wal=git store-wal=git seed=git seed-wal=git")
+	image := openImage(t, "a.db=image store=image seed=image")
+	content := writeEntries(t, "a.db-wal=git b.db-wal=git store-wal=git seed=git seed-wal=git trade-journal=git")
 	for _, isShared := range []bool{false, true} {
-		data := filepath.Join(t.TempDir(), dataFolder)
-		if err := os.Mkdir(data, 0o700); err != nil {
-			t.Fatal(err)
-		}
-		prepareAndExpect(t, data, Use{UID: appUser, Shared: isShared, Content: image, FirstContent: content}, "")
-		if got := listFiles(t, data); got != "a.db=image seed=git seed-wal=git store=image" {
-			t.Errorf("the volume has %s", got)
-		}
+		u := inOneTree(Use{UID: appUser, Shared: isShared, Content: image, FirstContent: content})[0]
+		startAndExpect(t, newVolume(t), u, "a.db=image seed=git seed-wal=git store=image trade-journal=git")
 	}
-}
-
-// The node creates a folder for a missing subfolder. In the place of a side file, that would keep the database from opening.
-func TestSideFileThatIsMountedByItselfIsEmpty(t *testing.T) {
-	data, content := writeEntries(t, "a.db=own"), writeEntries(t, "a.db-wal=git")
-	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, Subfolder: "a.db-wal", FirstContent: content + "/a.db-wal"}, "a.db-wal=")
-	expectWritableByApp(t, data, "a.db-wal")
 }
 
 func TestLogOfASeedIsCopiedFirst(t *testing.T) {
-	data := writeEntries(t, "")
-	missing, err := findMissingEntries(data, Use{FirstContent: writeEntries(t, "a.db=git a.db-wal=git")})
+	u := Use{FirstContent: writeEntries(t, "a.db=git a.db-wal=git")}
+	missing, err := findMissingEntries(newVolume(t), u, contentList{"a.db": true, "a.db-wal": true})
 	if err != nil || len(missing) != 2 || missing[0].path != "a.db-wal" {
-		t.Fatalf("got %v, %v", missing, err)
-	}
-	if err := os.WriteFile(data+"/a.db", []byte("own"), 0o644); err != nil { // by a process that shares the volume
-		t.Fatal(err)
-	}
-	if err := copyMissingEntries(data, missing, Use{}); err != nil || listFiles(t, data) != "a.db=own" {
-		t.Errorf("the volume has %s: %v", listFiles(t, data), err)
+		t.Errorf("got %v, %v", missing, err)
 	}
 }

@@ -171,6 +171,11 @@ func (j *job) buildCopies() error {
 		}
 	}
 	for _, v := range unfinished {
+		if j.transfer.Kind == plan.Restore { // even the backup of an unused volume gets no first content
+			if err := writeContentRecord(j.dataDir(v), new(contentRecord)); err != nil {
+				return err
+			}
+		}
 		if err := writeStamp(j.dir(v), j.stampFor(v)); err != nil {
 			return err
 		}

@@ -231,7 +231,7 @@ func (mv *mover) completeTargetCopy(ctx context.Context, c *targetCopy, scan rem
 	if err := c.fillHoles(ctx, scan.allocated, &mv.space); err != nil {
 		return err
 	}
-	if err := writeRecord(c.root, scan.record); err != nil {
+	if err := errors.Join(writeRecord(c.root, scan.record), writeContentRecord(c.root, scan.content)); err != nil {
 		return err
 	}
 	syncData := mv.m.syncData

@@ -53,6 +53,14 @@ func recordPlaceholders(path, dir string) error {
 	return linux.WriteFileDurably(placeholdersPath(path), lines)
 }
 
+// keepPlaceholders turns the placeholders of the volume at path into data.
+func keepPlaceholders(path string) error {
+	if err := os.Remove(placeholdersPath(path)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
 // removePlaceholders deletes the files in a folder of the volume at path, if all of them are placeholders. It keeps the
 // folders, because running containers may have mounted them.
 func removePlaceholders(path, subfolder string) error {

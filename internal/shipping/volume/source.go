@@ -60,6 +60,8 @@ type scanHeader struct {
 	Instant plan.Instant `json:"instant,omitzero"`
 	// Allocated, for a move, is the result of findAllocatedFiles.
 	Allocated folder.BlockSet `json:"allocated,omitzero"`
+	// FirstContent, for a move, is the volume's record, if it has one.
+	FirstContent *contentRecord `json:"first_content,omitempty"`
 }
 
 // outgoingVolume returns the volume that a request names, and its transfer, if the plan copies it to the caller.
@@ -165,6 +167,9 @@ func (m *Manager) scanVolume(ctx context.Context, v plan.Volume, t plan.Transfer
 	}
 	if t.Kind == plan.Move {
 		result.header.Allocated = findAllocatedFiles(dir, result.manifest)
+		if result.header.FirstContent, err = readContentRecordForMove(dir); err != nil {
+			return err
+		}
 	}
 	result.header.ownerRecord, err = readRecord(dir)
 	return err

@@ -41,7 +41,8 @@ type remoteScan struct {
 	final      bool
 	peer       plan.Peer
 	record     ownerRecord
-	instant    plan.Instant // of the last pass of a backup
+	content    *contentRecord // of a move
+	instant    plan.Instant   // of the last pass of a backup
 	manifest   *folder.Manifest
 	index      *folder.Index
 	allocated  []string // the files that must have no holes
@@ -70,7 +71,7 @@ func (s *sourceClient) fetchManifest(ctx context.Context, name string, final boo
 		return scan, err
 	}
 	if s.job.transfer.Kind == plan.Move {
-		scan.allocated = listFilesAt(scan.manifest, header.Allocated)
+		scan.allocated, scan.content = listFilesAt(scan.manifest, header.Allocated), header.FirstContent
 	}
 	scan.keepAllowed(os.Geteuid(), os.Getegid())
 	scan.index = folder.NewIndex(scan.manifest)

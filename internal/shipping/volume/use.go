@@ -1,9 +1,10 @@
 package volume
 
 import (
-	"fmt"
 	"os"
 	"sync"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // Use describes the process that is about to start on a volume.
@@ -15,8 +16,10 @@ type Use struct {
 	ReadOnly  bool
 	Subfolder string
 	Content   *os.File
-	// FirstContent is as in claim.Volume.
+	// FirstContent, Own and AllUses are FirstContent, Use and AllUses of claim.Volume.
 	FirstContent string
+	Own          tree.VolumeUse
+	AllUses      []tree.VolumeUse
 }
 
 // preparing has a *sync.Mutex for the path of each volume, so that processes which start at once take turns.
@@ -37,6 +40,16 @@ func lockPreparation(path string) (unlock func()) {
 // Content there. The Content of a container that writes also replaces placeholders.
 func PrepareForUse(path string, u Use) error {
 	defer lockPreparation(path)()
+	return withFirstContent(path, u, prepareOwnerAndImageFiles)
+}
+
+// FillFromFiles only gives the volume at path its first content. It is for a program whose user may not exist yet.
+func FillFromFiles(path string, u Use) error {
+	defer lockPreparation(path)()
+	return withFirstContent(path, u, func(string, Use) error { return nil })
+}
+
+func prepareOwnerAndImageFiles(path string, u Use) error {
 	user := owner{uint32(u.UID), uint32(u.GID)}
 	var err error
 	switch {
@@ -54,11 +67,5 @@ func PrepareForUse(path string, u Use) error {
 	if err == nil && u.Subfolder != "" {
 		err = prepareSubfolder(path, user, u)
 	}
-	if err != nil || u.FirstContent == "" {
-		return err
-	}
-	if err := addFirstContent(path, u); err != nil {
-		return fmt.Errorf("cannot give it its first content: %w", err)
-	}
-	return nil
+	return err
 }

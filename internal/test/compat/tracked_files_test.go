@@ -62,7 +62,7 @@ func TestTrackedFilesOfComposeProjects(t *testing.T) {
 	c.track("media/avatars/default", "git\n")
 	c.track("app/main", "changed\n")
 	c.deploy(0, `"./app/defaults.env:/app/defaults.env:ro"`, "--safe")
-	c.expectOutput("upload\ngit\ngit\ngit\n", "cat /media/avatars/* /media/logo /cache/manifest && touch /media/avatars/2")
+	c.expectOutput("upload\ngit\ngit\n", "cat /media/avatars/* /media/logo /cache/manifest && touch /media/avatars/2")
 
 	c.CLI("delete", "shop", "--wait", "--data", data)
 	c.checkNewTreeOnOldVolume()
@@ -75,7 +75,8 @@ func (c checkout) checkNewTreeOnOldVolume() {
 	c.expectOutput("own\n", "echo own | tee /media/logo /media/icons/a /media/icons/b /cache/manifest")
 
 	c.track("media/logo", "new\n")
-	c.deploy(0, "./media/logo: shipped", "--safe")
+	c.deploy(1, "./media/logo: shipped")
+	c.deploy(0, "does not get the changes to ./media/logo", "--yes")
 	c.expectOutput("own\ngit\n", "cat /media/logo /cache/manifest")
 
 	c.git("rm", "-f", "media/icons/a")
@@ -86,7 +87,7 @@ func (c checkout) checkNewTreeOnOldVolume() {
 		`services: {web: {volumes: ["./app/defaults.env:/app/defaults.env:ro"]}}`)
 	c.deploy(1, "a new mount at /media/logo", "--safe")
 	output := c.deploy(0, "Applied", "--yes")
-	if strings.Contains(output, "is not shipped") || strings.Contains(output, "does not take") {
+	if strings.Contains(output, "is not shipped") || strings.Contains(output, "does not get") {
 		c.T.Errorf("the advice was followed, and is given again:\n%s", output)
 	}
 	c.expectOutput("new\nA=1\n", "cat /media/logo /app/defaults.env")

@@ -79,7 +79,6 @@ func (tm *team) startDeploy(next commit) *command {
 		deadline, timeout = faultDeadline, 4*faultDeadline
 	}
 	tm.checkout.writeCommit(next, deadline)
-	tm.offerTrackedFiles(next)
 	before := tm.fetchTree().Revision
 	args := []string{"apply", "compose.yaml", "--wait", "--timeout", timeout.String()}
 	apply := tm.startCommand(append(args, "--safe")...)

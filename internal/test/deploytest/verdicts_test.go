@@ -36,7 +36,7 @@ func TestMonitorJudgesTheOrderOfEvents(t *testing.T) {
 	}
 }
 
-func TestVolumeAllowsOnlyTheReturnOfTrackedFiles(t *testing.T) {
+func TestVolumeAllowsOnlyUploads(t *testing.T) {
 	left := files{"logo.png": "edit 1", "emptied": "", "notes.txt": ""}
 	for _, c := range []struct {
 		name        string
@@ -45,12 +45,12 @@ func TestVolumeAllowsOnlyTheReturnOfTrackedFiles(t *testing.T) {
 	}{
 		{"unchanged", left, 0},
 		{"a visitor uploads", files{"logo.png": "edit 1", "emptied": "", "notes.txt": "", "4": "4"}, 0},
-		{"tracked files return", files{"logo.png": "edit 1", "emptied": fromGit, "deleted": fromGit, "notes.txt": ""}, 0},
+		{"tracked files return", files{"logo.png": "edit 1", "emptied": fromGit, "deleted": fromGit, "notes.txt": ""}, 2},
 		{"a tracked file replaces an edit", files{"logo.png": fromGit, "emptied": "", "notes.txt": ""}, 1},
 		{"an empty file is lost", files{"logo.png": "edit 1", "emptied": ""}, 1},
 		{"other files appear", files{"logo.png": "edit 1", "emptied": "", "notes.txt": fromGit, "new": ""}, 2},
 	} {
-		m := volumeModel{offered: map[string]bool{"logo.png": true, "emptied": true, "deleted": true}}
+		var m volumeModel
 		m.recordFiles(left)
 		if got := m.listDifferences(c.now); len(got) != c.differences {
 			t.Errorf("%s: got %q, want %d differences", c.name, got, c.differences)

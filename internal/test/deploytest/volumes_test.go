@@ -13,9 +13,8 @@ type files map[string]string
 // volumeModel knows which files the volume of a service may have. Uploads and orders have ledgers instead, because
 // visitors add them at any time.
 type volumeModel struct {
-	route   string          // the path of the site under which the application changes the files
-	edited  []string        // the files that it changes
-	offered map[string]bool // the tracked files, which return if they are missing or empty
+	route  string   // the path of the site under which the application changes the files
+	edited []string // the files that it changes
 
 	possible    []files // what the volume may have now; empty if that is not known
 	isRestored  bool    // possible comes from a backup
@@ -26,8 +25,8 @@ type volumeModel struct {
 
 func newVolumeModels() map[string]*volumeModel {
 	return map[string]*volumeModel{
-		"web": {route: "files/", edited: []string{"logo.png", "avatars/0.png", "notes.txt"}, offered: make(map[string]bool)},
-		"db":  {route: "db/files/", edited: []string{"settings.ini", "trade-journal", "notes.txt"}, offered: make(map[string]bool)},
+		"web": {route: "files/", edited: []string{"logo.png", "avatars/0.png", "notes.txt"}},
+		"db":  {route: "db/files/", edited: []string{"settings.ini", "trade-journal", "notes.txt"}},
 	}
 }
 
@@ -61,10 +60,7 @@ func (m *volumeModel) listDifferences(now files) (differences []string) {
 		maps.Copy(names, state)
 	}
 	for _, name := range slices.Sorted(maps.Keys(names)) {
-		explains := func(old files) bool {
-			hasReturned := m.offered[name] && old[name] == "" && now[name] == fromGit
-			return hasReturned || old.describeFile(name) == now.describeFile(name)
-		}
+		explains := func(old files) bool { return old.describeFile(name) == now.describeFile(name) }
 		if !visitorsEntry.MatchString(name) && !slices.ContainsFunc(m.possible, explains) {
 			differences = append(differences,
 				fmt.Sprintf("%s is %s, and was %s", name, now.describeFile(name), m.possible[0].describeFile(name)))
@@ -78,18 +74,6 @@ func (f files) describeFile(name string) string {
 		return fmt.Sprintf("%.100q", content)
 	}
 	return "missing"
-}
-
-// offerTrackedFiles allows the files of a commit to appear in the volumes.
-func (tm *team) offerTrackedFiles(c commit) {
-	for _, name := range c.listTracked("data") {
-		tm.volumes["db"].offered[name] = true
-	}
-	if c.Uploads == "folder" {
-		for _, name := range c.listTracked("media") {
-			tm.volumes["web"].offered[name] = true
-		}
-	}
 }
 
 // judgeAndEditVolumes compares the volumes with what the last step left, and then lets the application change them.

@@ -4,6 +4,8 @@ import (
 	"os"
 	"slices"
 	"time"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // Folders are the shipped files and the volumes of a process. A value is never modified once it is shared. The keeper
@@ -41,8 +43,11 @@ type Volume struct {
 	Subfolder          string `json:",omitempty"`
 	// InFiles is the relative path of the volume inside the shipped files, or "".
 	InFiles string `json:",omitempty"`
-	// FirstContent is the shipped folder or file on this node from which a start copies what the volume lacks, or "".
+	// FirstContent is the shipped folder or file on this node that a new volume gets, or "". It need not exist for InFiles.
 	FirstContent string `json:",omitempty"`
+	// Use is how this process uses the volume. AllUses has the uses with first content that the tree has for a shared volume.
+	Use     tree.VolumeUse   `json:",omitzero"`
+	AllUses []tree.VolumeUse `json:",omitempty"`
 }
 
 // VolumePaths returns the paths of the volumes. f may be nil.

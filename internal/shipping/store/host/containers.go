@@ -31,8 +31,7 @@ func (h *Host) ContainersDir() string { return filepath.Join(h.cfg.Dir, "contain
 
 // PrepareForContainer implements claim.ContainerStore.
 func (h *Host) PrepareForContainer(v claim.Volume, content *os.File, uid, gid int) error {
-	return volume.PrepareForUse(v.Path, volume.Use{
-		UID: uid, GID: gid, Shared: v.Shared, ReadOnly: v.ReadOnly, Subfolder: v.Subfolder,
-		Content: content, FirstContent: v.FirstContent,
-	})
+	use := useOfVolume(v, uid, gid)
+	use.Content = content
+	return volume.PrepareForUse(v.Path, use)
 }

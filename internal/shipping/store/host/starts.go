@@ -62,10 +62,12 @@ func (h *Host) FoldersOf(treeName, instance string, p *tree.Program) *claim.Fold
 		name := v.FullName(treeName, instance)
 		used := claim.Volume{Name: name, Path: volume.Path(h.cfg.Dir, name), Generation: v.Generation, Opened: v.Opened, Mark: v.Mark}
 		used.Shared, used.ReadOnly, used.Subfolder = v.Shared, v.ReadOnly, v.Subfolder
-		if p.Container == nil {
-			used.InFiles = v.Path
-		} else {
+		used.Use = p.DescribeUse(v)
+		switch {
+		case p.Container != nil:
 			used.FirstContent = h.findFirstContent(treeName, p.Container, v.Path)
+		case v.Path != "" && f.Files != "":
+			used.InFiles, used.FirstContent = v.Path, filepath.Join(f.Files, v.Path)
 		}
 		f.Volumes = append(f.Volumes, used)
 	}
@@ -130,7 +132,14 @@ func (h *Host) CheckFolders(f *claim.Folders, waited time.Duration) *claim.Obsta
 
 // ChangeOwner implements claim.Store.
 func (h *Host) ChangeOwner(v claim.Volume, uid, gid int) error {
-	return volume.PrepareForUse(v.Path, volume.Use{UID: uid, GID: gid, Shared: v.Shared})
+	return volume.PrepareForUse(v.Path, useOfVolume(v, uid, gid))
+}
+
+func useOfVolume(v claim.Volume, uid, gid int) volume.Use {
+	return volume.Use{
+		UID: uid, GID: gid, Shared: v.Shared, ReadOnly: v.ReadOnly, Subfolder: v.Subfolder,
+		FirstContent: v.FirstContent, Own: v.Use, AllUses: v.AllUses,
+	}
 }
 
 // Fault returns why the store could not be started, or "".

@@ -68,8 +68,8 @@ func (h *Host) PrepareWorkFolder(ctx context.Context, f *claim.Folders, keep boo
 		}
 	}
 	for _, v := range f.Volumes {
-		if content := shippedContent(files, v.InFiles); content != nil {
-			if err := volume.FillFromFiles(v.Path, content); err != nil {
+		if v.InFiles != "" {
+			if err := volume.FillFromFiles(v.Path, useOfVolume(v, uid, gid)); err != nil {
 				return fmt.Errorf("cannot copy %s into volume %s: %w", v.InFiles, v.Name, err)
 			}
 		}
