@@ -26,7 +26,7 @@ type mirrorParts struct {
 
 func (n *Node) openMirrors() {
 	log := n.log.With("part", "mirrors")
-	n.mirrors.exchange, n.mirrors.port = exchange.New(n.self.ID, n.cluster, n.keys.hasClusterKeys), n.cluster.MirrorListener()
+	n.mirrors.exchange, n.mirrors.port = exchange.New(n.self.ID, n.cluster, n.shipping, n.keys.hasClusterKeys), n.cluster.MirrorListener()
 	n.mirrors.flushes = new(drbd.FlushCheck)
 	pingSeconds := 1
 	if n.settings.Profile == gossip.WAN {

@@ -65,7 +65,8 @@ func volumesCommand() *cli.Command {
 				Name: "remove", Usage: "delete a volume and its data, or a backup on a node", ArgsUsage: "VOLUME",
 				Description: "   A child that runs on the volume must be stopped first. It gets a new, empty volume at its next start.\n" +
 					"   The volume's backup stays until you remove it by its own name, such as shop/pgdata@17. The command asks\n" +
-					"   for confirmation only in a terminal.",
+					"   for confirmation only in a terminal. If the volume's node does not answer, that node keeps its copy\n" +
+					"   until you delete it, and `status` says where once the node is back.",
 				Flags:  []cli.Flag{yesFlag()},
 				Action: withClient(removeVolume),
 			},
@@ -189,7 +190,10 @@ func confirmRemoveVolume(c *cli.Context, cl *client.Client, name string) error {
 	if v.Bytes > 0 {
 		size = ", " + textutil.Bytes(v.Bytes)
 	}
-	const format = "This permanently deletes the data in %s (on %s%s, used by %s). Continue?"
+	format := "This permanently deletes the data in %s (on %s%s, used by %s). Continue?"
+	if v.Status == "unavailable" {
+		format = "This removes %s (on %s%s, used by %s). Unless %[2]s is back by then, it keeps its copy until you delete it. Continue?"
+	}
 	return askForConfirmation(c, show.Clean(fmt.Sprintf(format, name, v.Node, size, cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "no child"))))
 }
 

@@ -46,6 +46,11 @@ func MayStillServe(node string) string {
 	return "its program may still be serving, so " + node + " must be powered off before you replace the volume"
 }
 
+// KeepsCopy says what becomes of the data of a volume that is replaced or removed while its node does not answer.
+func KeepsCopy(node string) string {
+	return "if " + node + " returns with the data, it keeps that copy until you delete it, and `selfware-node status` says where"
+}
+
 // EndKeptRun says what a change does to a kept run. It follows "will" or "would".
 func EndKeptRun(path, node string) string {
 	return "end the run of " + path + ", which may still be serving on the lost node " + node + ", and cannot start again before " + node + " returns"

@@ -26,7 +26,10 @@ const (
 	synchronousFlag = 0x8
 )
 
-func (d Device) imagePath() string    { return filepath.Join(d.Dir, "image") }
+// ImageFile is the file in a Device's folder that has its file system.
+const ImageFile = "image"
+
+func (d Device) imagePath() string    { return filepath.Join(d.Dir, ImageFile) }
 func (d Device) metadataPath() string { return filepath.Join(d.Dir, "metadata") }
 
 // ImageSize returns the size of the image, or 0 if there is none.

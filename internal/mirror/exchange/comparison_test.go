@@ -8,7 +8,7 @@ import (
 )
 
 func TestComparisonsTakeTurnsOnEachNode(t *testing.T) {
-	e := New("leader", nil, nil)
+	e := New("leader", nil, nil, nil)
 	report := func(node string, r steps.Report) { e.reports[node] = timedReports{[]steps.Report{r}, time.Now()} }
 	expectTurn := func(when string, id uint64, standby string, want bool) {
 		t.Helper()

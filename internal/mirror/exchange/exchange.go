@@ -44,12 +44,19 @@ type Cluster interface {
 	Watch() <-chan struct{}
 }
 
+// Releases is what an Exchange needs of the Coordinator of the stores, which knows whose data may be deleted.
+type Releases interface {
+	ReleaseDuring(ctx context.Context, volumes []string, submit func() error) (kept []fsm.Volume, err error)
+	FindRelease(volume string, generation uint64) (fsm.Volume, bool)
+}
+
 // Exchange is a node's end of the requests about mirrors. Its methods may be called concurrently.
 type Exchange struct {
-	nodeID  string
-	cluster Cluster
-	hasKeys func() bool
-	client  *http.Client
+	nodeID   string
+	cluster  Cluster
+	releases Releases
+	hasKeys  func() bool
+	client   *http.Client
 
 	mu      sync.Mutex
 	reports map[string]timedReports // by node id
@@ -69,7 +76,7 @@ type (
 
 // New returns the Exchange of a node. hasKeys reports whether the cluster has keys. Until then, the join token is all that
 // identifies a node.
-func New(nodeID string, cluster Cluster, hasKeys func() bool) *Exchange {
+func New(nodeID string, cluster Cluster, releases Releases, hasKeys func() bool) *Exchange {
 	dial := func(ctx context.Context, _, addr string) (net.Conn, error) {
 		id, _ := ctx.Value(leaderKey{}).(string)
 		ctx, cancel := context.WithTimeout(ctx, answerTimeout)
@@ -77,7 +84,10 @@ func New(nodeID string, cluster Cluster, hasKeys func() bool) *Exchange {
 		return cluster.DialMirror(ctx, id, addr)
 	}
 	client := &http.Client{Transport: &http.Transport{DialContext: dial, MaxIdleConnsPerHost: 8}}
-	return &Exchange{nodeID: nodeID, cluster: cluster, hasKeys: hasKeys, client: client, reports: make(map[string]timedReports), turns: make(comparisonTurns)}
+	return &Exchange{
+		nodeID: nodeID, cluster: cluster, releases: releases, hasKeys: hasKeys, client: client,
+		reports: make(map[string]timedReports), turns: make(comparisonTurns),
+	}
 }
 
 // holdTime returns how long the leader may wait before it answers.
@@ -207,7 +217,14 @@ func (e *Exchange) commitChange(ctx context.Context, node string, c record.Chang
 	default:
 		return fmt.Errorf("a node may not propose %.20q", c.Op)
 	}
-	_, err := e.cluster.Submit(ctx, fsm.Command{Type: fsm.TypeMirror, Mirror: &c})
+	submit := func() error {
+		_, err := e.cluster.Submit(ctx, fsm.Command{Type: fsm.TypeMirror, Mirror: &c})
+		return err
+	}
+	if isEmptied := c.Op == record.Converted && c.Why == "" && c.Number != c.ID; !isEmptied {
+		return submit()
+	}
+	_, err := e.releases.ReleaseDuring(ctx, []string{c.Volume}, submit) // a plain folder replaces the images
 	return err
 }
 

@@ -2,6 +2,7 @@ package exchange
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
@@ -28,6 +29,26 @@ func (c leadingCluster) changeMirror(op record.Op, node string) {
 	c.Apply(fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: op, Volume: "shop/data", Node: node}})
 }
 
+// testReleases releases the volumes whose home is alive.
+type testReleases struct {
+	cluster  leadingCluster
+	released []fsm.Volume
+}
+
+func (r *testReleases) ReleaseDuring(_ context.Context, names []string, submit func() error) ([]fsm.Volume, error) {
+	r.cluster.M.View(func(v fsm.View) {
+		r.released = slices.DeleteFunc(v.ExistingVolumes(names), func(volume fsm.Volume) bool { return v.Roster().Node(volume.Home).State != fsm.NodeAlive })
+	})
+	return nil, submit()
+}
+
+func (r *testReleases) FindRelease(name string, generation uint64) (fsm.Volume, bool) {
+	if len(r.released) == 0 || r.released[0].Name != name || r.released[0].Generation != generation {
+		return fsm.Volume{}, false
+	}
+	return r.released[0], true
+}
+
 type testLeader struct {
 	leadingCluster
 	*Exchange
@@ -50,7 +71,7 @@ func (l testLeader) volume() (volume fsm.Volume) {
 func newTestLeader(t *testing.T) testLeader {
 	c := leadingCluster{State: statetest.New(t)}
 	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
-	l := testLeader{c, New("n1", c, nil)}
+	l := testLeader{c, New("n1", c, &testReleases{cluster: c}, nil)}
 	for _, node := range []string{"n1", "n2", "n3"} {
 		c.Node(node, nil)
 		if _, err := l.answerRequest(t.Context(), node, steps.Request{Change: &record.Change{Op: record.Register, Host: &record.Host{Key: node}}}); err != nil {
@@ -112,5 +133,52 @@ func TestReplacedCopyStaysUntilTheNewStandbyIsInSync(t *testing.T) {
 	l.propose("n1", record.Add)
 	if got := leftoverOnN2(); got.IsUnneeded || !got.IsOutdated || !got.IsReplaced {
 		t.Errorf("the previous copy does not stay for a day: %+v", got)
+	}
+}
+
+func TestWhichImagesAreReleased(t *testing.T) {
+	remove := func(l testLeader) {
+		change := fsm.VolumeChange{Op: fsm.VolumeRemove, Volumes: []string{"shop/data"}}
+		if _, err := l.releases.ReleaseDuring(t.Context(), change.Volumes, func() error { return l.Try(fsm.Command{Type: fsm.TypeVolume, Volume: &change}) }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	loseHome := func(l testLeader) {
+		l.Apply(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "n1", Boot: "b1"}})
+	}
+	makePlain := func(l testLeader) {
+		l.applyChildren(t, "{id: db, run: x, volumes: [data]}")
+		l.changeMirror(record.Convert, "")
+		m := l.volume().Mirror
+		if err := l.commitChange(t.Context(), "n1", record.Change{Op: record.Converted, Volume: "shop/data", ID: m.ID, Epoch: m.Epoch, Number: m.Next}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, test := range map[string]struct {
+		change func(testLeader)
+		want   []string
+	}{
+		"removed":                  {remove, []string{"n1", "n2"}},
+		"converted":                {makePlain, []string{"n1", "n2"}},
+		"removed with a lost home": {func(l testLeader) { loseHome(l); remove(l) }, nil},
+		"removed after a forced choice": {func(l testLeader) {
+			l.propose("n1", record.Add)
+			loseHome(l)
+			l.changeMirror(record.Force, "n2")
+			remove(l)
+		}, []string{"n2"}},
+	} {
+		l := newTestLeader(t)
+		before := l.volume()
+		test.change(l)
+		for _, node := range []string{"n1", "n2"} {
+			var got steps.Leftover
+			l.M.View(func(v fsm.View) {
+				got = l.describeLeftover(v, node, steps.Report{ID: before.Mirror.ID, Volume: before.Name, VolumeID: before.ID, Pair: before.Mirror.Pair})
+			})
+			if !got.IsSuperseded || got.IsReleased != slices.Contains(test.want, node) {
+				t.Errorf("%s: the image on %s is %+v", name, node, got)
+			}
+		}
 	}
 }

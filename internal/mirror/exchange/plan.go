@@ -22,7 +22,7 @@ func (e *Exchange) planFor(v fsm.View, node string, reports []steps.Report) step
 	}
 	for _, r := range reports {
 		if !slices.ContainsFunc(p.Tasks, func(t steps.Task) bool { return t.ID == r.ID }) {
-			p.Leftovers = append(p.Leftovers, describeLeftover(v, node, r))
+			p.Leftovers = append(p.Leftovers, e.describeLeftover(v, node, r))
 		}
 	}
 	p.Digest = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, p)))
@@ -58,9 +58,14 @@ func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Tas
 
 // describeLeftover decides about an image of a mirror in which the node has no part. The image stays as long as it may
 // be the best copy that is left.
-func describeLeftover(v fsm.View, node string, r steps.Report) steps.Leftover {
+func (e *Exchange) describeLeftover(v fsm.View, node string, r steps.Report) steps.Leftover {
 	l := steps.Leftover{ID: r.ID, IsUnneeded: slices.Contains(v.RemovedVolumes(), fsm.RemovedVolume{Name: r.Volume, ID: r.VolumeID})}
 	volume, exists := v.Volume(r.Volume)
+	l.IsSuperseded = l.IsUnneeded || volume.ID == r.VolumeID && volume.Generation > r.ID
+	if last, found := e.releases.FindRelease(r.Volume, r.ID); found && l.IsSuperseded && last.Mirror.HasImage() {
+		mayHaveLostWrites := last.Home != node && (last.Mirror.InDoubt || r.Pair < last.Mirror.ForcedPair)
+		l.IsReleased = !mayHaveLostWrites
+	}
 	if !exists || volume.ID != r.VolumeID {
 		return l
 	}

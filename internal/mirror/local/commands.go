@@ -49,7 +49,7 @@ func (w *imageLoop) runCommand(ctx context.Context, self record.Host, t steps.Ta
 		return w.attachImage(ctx, w.device.Attach)
 	case steps.PromoteAlone:
 		// After a conversion, the store must not offer the plain folder as an older copy. mountVolume reports an error.
-		_ = w.node.folders.MakeMountPoint(t.Volume, t.Generation)
+		_ = w.node.folders.MakeMountPoint(t.Volume, t.Generation, w.state.Source)
 		return w.attachImage(ctx, w.device.PromoteAlone)
 	case steps.Connect:
 		return w.connectDevice(ctx, self, t)
@@ -89,7 +89,7 @@ func (w *imageLoop) attachImage(ctx context.Context, attach func(context.Context
 	if err := w.node.kernel.loadModule(ctx); err != nil {
 		return err
 	}
-	if err := w.saveState(func(s *imageState) { s.WasUsed, s.OutdatedAt = true, 0 }); err != nil {
+	if err := w.saveState(func(s *imageState) { s.WasUsed, s.OutdatedAt, s.IsReleased = true, 0, false }); err != nil {
 		return err
 	}
 	w.isThrottled = true

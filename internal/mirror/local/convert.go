@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/store"
 	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/textutil"
 )
@@ -63,7 +64,7 @@ func (w *imageLoop) convertVolume(ctx context.Context, t steps.Task, c conversio
 func (w *imageLoop) fillImage(ctx context.Context, t steps.Task) bool {
 	return w.convertVolume(ctx, t, conversion{
 		isComplete:   w.state.IsComplete,
-		markComplete: func(s *imageState) { s.IsComplete, s.VerifiedAt = true, time.Now().Unix() },
+		markComplete: func(s *imageState) { s.IsComplete, s.Source, s.VerifiedAt = true, t.Generation, time.Now().Unix() },
 		build: func(ctx context.Context, fill func(string) error) error {
 			return w.device.Format(ctx, imageSizeOf(t), func(dir string) error {
 				err := fill(dir)
@@ -111,18 +112,39 @@ func (w *imageLoop) forgetPlainCopy(ctx context.Context) {
 func (w *imageLoop) clearLeftover(ctx context.Context, plan *steps.Plan) (isDeleted bool) {
 	w.waitsFor, w.progress = "", progress{}
 	w.cancelOperation()
-	i := slices.IndexFunc(plan.Leftovers, func(l steps.Leftover) bool { return l.ID == w.id })
-	if i < 0 {
+	l, found := findLeftover(plan, w.id)
+	if !found {
 		return false // the answer to the next report has it
 	}
 	w.attemptStep(ctx, "remove its image", func() (err error) {
-		if err = w.takeDownLeftover(ctx, plan.Leftovers[i]); err == nil && w.operation == nil {
+		if err = w.takeDownLeftover(ctx, l); err == nil && w.operation == nil {
 			w.operationRetry = retry{}
-			isDeleted, err = w.deleteIfDue(plan.Leftovers[i])
+			isDeleted, err = w.deleteIfDue(l)
 		}
 		return err
 	})
 	return isDeleted
+}
+
+// findLeftover returns what a plan, which may be nil, says about an image without a task.
+func findLeftover(plan *steps.Plan, id uint64) (steps.Leftover, bool) {
+	if plan == nil {
+		return steps.Leftover{}, false
+	}
+	if i := slices.IndexFunc(plan.Leftovers, func(l steps.Leftover) bool { return l.ID == id }); i >= 0 {
+		return plan.Leftovers[i], true
+	}
+	return steps.Leftover{}, false
+}
+
+// mustKeepImage reports whether the image may have data that exists nowhere else, and that the user has not given up by choice.
+func (w *imageLoop) mustKeepImage(l steps.Leftover) bool {
+	if !w.state.WasUsed || l.IsReplaced {
+		return false
+	}
+	// A conversion releases the image for the sake of its plain folder, so that release is void if the folder was never installed.
+	_, noPlainCopy := os.Lstat(w.plainDir())
+	return !l.IsReleased && !w.state.IsReleased || w.state.Plain != 0 && noPlainCopy == nil
 }
 
 // takeDownLeftover removes the device. If a conversion to a plain folder has been committed, it puts that folder in place.
@@ -157,6 +179,16 @@ func (w *imageLoop) takeDownLeftover(ctx context.Context, l steps.Leftover) erro
 
 // deleteIfDue deletes the image if the leader allows that, or if it has never had data that exists nowhere else.
 func (w *imageLoop) deleteIfDue(l steps.Leftover) (isDeleted bool, err error) {
+	if _, err := os.Lstat(w.device.Dir); errors.Is(err, fs.ErrNotExist) && store.Exists(w.node.cfg.Place.Store) && l.IsSuperseded {
+		w.hasFolder = false
+		return true, w.deleteAside() // the user has deleted the image
+	}
+	if w.mustKeepImage(l) {
+		return false, nil
+	}
+	if l.IsReleased && !w.state.IsReleased && w.state.WasUsed {
+		return false, w.saveState(func(s *imageState) { s.IsReleased = true })
+	}
 	if l.IsOutdated && w.state.OutdatedAt == 0 && w.state.WasUsed {
 		return false, w.saveState(func(s *imageState) { s.OutdatedAt = time.Now().Unix() })
 	}

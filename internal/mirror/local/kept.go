@@ -142,4 +142,6 @@ func (w *imageLoop) reportCopies(r *steps.Report) {
 	_, hasTask := findTask(plan, w.id)
 	r.Pair, r.IsKept = w.state.Pair, plan != nil && !hasTask && w.hasCompleteCopy(w.device.Dir, w.state)
 	_, r.HasSetAside = w.readAside()
+	l, _ := findLeftover(plan, w.id)
+	r.IsStranded = l.IsSuperseded && w.mustKeepImage(l)
 }

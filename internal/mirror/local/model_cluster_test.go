@@ -48,6 +48,8 @@ type modelCluster struct {
 	generation uint64
 	index      uint64
 	isFenced   bool
+	// leftover is what the plans say about the image once there is no mirror.
+	leftover steps.Leftover
 	// confirmed is what the program has last written to its file.
 	confirmed string
 }
@@ -178,7 +180,7 @@ func (n *modelNode) askLeader(ctx context.Context, req steps.Request) (p steps.P
 		t.Peer = n.peer.host()
 	}
 	if t.ID == 0 {
-		p.Leftovers = []steps.Leftover{{ID: modelImageID, IsOutdated: true, Generation: c.generation}}
+		p.Leftovers = []steps.Leftover{c.leftover}
 	} else if t.IsHome || t.Standby != "" {
 		p.Tasks = []steps.Task{t}
 	}
@@ -201,6 +203,7 @@ func (c *modelCluster) applyChange(from *modelNode, change record.Change) bool {
 		m, _ = m.WithStandby(from.peer.place.Node)
 	case change.Op == record.Converted:
 		m, c.generation = record.Mirror{}, change.Number
+		c.leftover = steps.Leftover{ID: modelImageID, IsOutdated: true, IsSuperseded: true, IsReleased: true, Generation: c.generation}
 	}
 	c.mirror = m
 	return true

@@ -2,8 +2,10 @@ package local
 
 import (
 	"fmt"
+	"path/filepath"
 	"time"
 
+	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/textutil"
@@ -22,6 +24,10 @@ const (
 func (n *Node) Notices() (all []notice.Notice) {
 	for _, r := range n.Reports() {
 		all = append(all, noticesOf(r, time.Now())...)
+		if r.IsStranded {
+			image := filepath.Join(n.imageDir(r.ID), drbd.ImageFile)
+			all = append(all, notice.Notice{Kind: notice.StrandedDataKept, Subject: r.Volume, Detail: image, Bytes: r.Allocated})
+		}
 	}
 	return all
 }

@@ -141,16 +141,17 @@ func (w *imageLoop) compareCopies(ctx context.Context) error {
 // mountIfDue mounts the volume whatever the next step is, so that a connection that fails never keeps a worker down.
 func (w *imageLoop) mountIfDue(ctx context.Context, t steps.Task) {
 	if steps.MustMount(t, w.local) {
+		source := w.state.Source
 		w.startOperation(ctx, "mount it", func(ctx context.Context) (func() error, error) {
-			return func() error { w.announced = t.Epoch + 1; return nil }, w.mountVolume(ctx, t)
+			return func() error { w.announced = t.Epoch + 1; return nil }, w.mountVolume(ctx, t, source)
 		})
 	}
 }
 
-// mountVolume puts the volume's files at their usual place, and tells the leader.
-func (w *imageLoop) mountVolume(ctx context.Context, t steps.Task) error {
+// mountVolume puts the volume's files at their usual place, and tells the leader. source is imageState.Source.
+func (w *imageLoop) mountVolume(ctx context.Context, t steps.Task, source uint64) error {
 	if !w.device.IsMountedAt(w.folder) {
-		if err := w.node.folders.MakeMountPoint(t.Volume, t.Generation); err != nil {
+		if err := w.node.folders.MakeMountPoint(t.Volume, t.Generation, source); err != nil {
 			return err
 		}
 		if err := w.device.Mount(ctx, w.folder); err != nil {

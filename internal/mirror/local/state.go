@@ -31,6 +31,10 @@ type imageState struct {
 	RestoredFor uint64 `json:"restored_for,omitempty"`
 	// Plain is the generation in volume.PlainFolder, once that folder is complete.
 	Plain uint64 `json:"plain,omitempty"`
+	// Source is the generation of the plain folder that this node has converted into the image.
+	Source uint64 `json:"source,omitempty"`
+	// IsReleased is set once a plan has had steps.Leftover.IsReleased.
+	IsReleased bool `json:"released,omitempty"`
 	// These are Unix seconds: when the copies were last being compared, when the home last found that they differ,
 	// and since when the image is outdated.
 	VerifiedAt int64 `json:"verified_at,omitempty"`

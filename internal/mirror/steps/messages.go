@@ -24,6 +24,8 @@ type Report struct {
 	Pair uint64 `json:",omitempty"`
 	// IsKept is set if the image is complete, and belongs to no Task. HasSetAside is set if the node also has an earlier image.
 	IsKept, HasSetAside bool `json:",omitempty"`
+	// IsStranded is set if the image is superseded, but not released. It stays until the user deletes it.
+	IsStranded bool `json:",omitempty"`
 	// Stall is set by a home that has a current copy, and whose standby does not catch up.
 	Stall Stall `json:",omitzero"`
 	// BlockedMove is the Task.Move for which the home cannot release the volume, because of Fault.
@@ -121,8 +123,12 @@ type Leftover struct {
 	ID uint64
 	// Generation is the generation of the volume, if the node is its home and the volume is a plain folder.
 	Generation uint64 `json:",omitempty"`
-	// IsUnneeded is set if the image may be deleted at once, and IsOutdated if it may be deleted after a day.
+	// IsUnneeded is set if the image may be deleted at once, and IsOutdated if it may be deleted after a day. Both count only
+	// with IsReplaced, or once a plan has had IsReleased.
 	IsUnneeded, IsOutdated bool `json:",omitempty"`
+	// IsSuperseded is set if the volume is removed, or has a later generation. IsReleased is set if its home was running then.
+	// A new leader does not repeat the releases of its predecessor.
+	IsSuperseded, IsReleased bool `json:",omitempty"`
 	// IsReplaced is set if two other nodes have the mirror in sync. The image may then go early if it is incomplete, or room is short.
 	IsReplaced bool `json:",omitempty"`
 }

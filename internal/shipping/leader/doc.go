@@ -19,6 +19,7 @@
 //   - MakeRoom gives up revisions only through the log. The plans follow the state, so their folders go afterwards (P21).
 //   - A plan allows deleting, so it is sent only after the leadership has been verified.
 //   - A transfer of volumes is committed only when its target has reported that the new generation is on its disk.
+//   - A plan releases the data that a removal, an import or a restore has given up only if its home answered just before.
 //   - The mark of a volume is recorded only when its home has reported that the mark is on its disk.
 //   - The work for a log entry depends on the paths that it changed. If the cluster has neither files nor volumes, each
 //     store is asked once in a term.

@@ -44,7 +44,7 @@ type assignment struct {
 	plan  plan.Plan // without Version.Seq
 	alive bool
 	boot  string
-	// urgent is set if the cluster uses files or volumes, so the node's report is needed even if its plan is empty.
+	// urgent is set if the cluster uses files or has had volumes, so the node's report is needed even if its plan is empty.
 	urgent bool
 }
 
@@ -80,6 +80,7 @@ func newLink(t *term, id string) *link { return &link{t: t, id: id, wake: make(c
 func (l *link) volumePlan(s *situation) plan.Volumes {
 	if l.volumesState != s.volumes || l.volumesRoster != s.roster {
 		l.volumes, l.volumesState, l.volumesRoster = s.volumes.planFor(l.id, s.roster, l.t.c.cfg.Unseal), s.volumes, s.roster
+		l.volumes.Released = l.t.releases.planFor(l.id, s.volumes)
 	}
 	return l.volumes
 }

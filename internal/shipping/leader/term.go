@@ -46,6 +46,7 @@ type term struct {
 	latest   atomic.Pointer[published]
 	stages   stageTable
 	steps    transferSteps
+	releases releaseTable
 	searches backupSearches
 
 	// refreshing guards the fields below. Its holder reads the replicated state, so it must not be locked in a View.
@@ -75,6 +76,7 @@ func newTerm(ctx context.Context, c *Coordinator, number uint64) *term {
 		c: c, ctx: ctx, number: number, wake: make(chan struct{}, 1), voterSlot: make(chan struct{}, 1),
 		surveySlots: make(chan struct{}, maxSurveys), verifier: verifier{slot: make(chan struct{}, 1)},
 		steps:    transferSteps{submitting: make(map[uint64]bool), imports: make(map[string]*ownedImport)},
+		releases: releaseTable{homeWasAway: make(map[uint64]bool)},
 		searches: backupSearches{slots: make(chan struct{}, maxSearches)},
 		scanner:  newScanner(c.cfg.Cluster.Machine()), links: make(map[string]*link), candidates: make(map[string]time.Time),
 	}
@@ -147,6 +149,7 @@ func (t *term) refresh() *published {
 	if s.volumes != previous.volumes {
 		t.updateSearches(s.volumes)
 	}
+	t.releases.noteAbsentHomes(s)
 	t.advanceTransfers(s)
 	return next
 }
@@ -218,6 +221,7 @@ func (t *term) updateLinks(s *situation) {
 		}
 	}
 	involved, hasImages := s.volumes.involvedNodes(), s.hasImages()
+	isUrgent := s.isUsed() || t.hurried || len(s.volumes.removed) > 0 // a node may return with a copy of the last volume
 	for _, n := range s.roster.All() {
 		if n.State == fsm.NodeGone {
 			continue
@@ -232,7 +236,7 @@ func (t *term) updateLinks(s *situation) {
 		if report := s.store(n.ID).report; involved[n.ID] || len(p.Folders) > 0 || report != nil && !report.Empty {
 			p.Volumes = l.volumePlan(s)
 		}
-		l.setAssignment(assignment{plan: p, alive: n.State == fsm.NodeAlive, boot: n.Boot, urgent: s.isUsed() || t.hurried})
+		l.setAssignment(assignment{plan: p, alive: n.State == fsm.NodeAlive, boot: n.Boot, urgent: isUrgent})
 	}
 }
 

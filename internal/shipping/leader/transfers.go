@@ -64,7 +64,12 @@ func (t *term) advanceTransfers(s *situation) {
 				t.finishStep(transfer.Generation)
 				return
 			}
-			t.submitStep(transfer.Generation, fsm.Command{Type: fsm.TypeVolume, Volume: &step})
+			cmd := fsm.Command{Type: fsm.TypeVolume, Volume: &step}
+			if op == fsm.VolumeCommit && (transfer.Kind == fsm.TransferImport || transfer.Kind == fsm.TransferRestore) {
+				t.commitReplacement(transfer, cmd)
+				return
+			}
+			t.submitStep(transfer.Generation, cmd)
 		})
 	}
 	t.advanceBackups(s)

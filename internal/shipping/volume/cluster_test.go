@@ -29,16 +29,16 @@ type testCluster struct {
 	*testing.T
 	a, b *testNode
 
-	home             *testNode
-	volume           plan.Volume
-	opened, last     uint64
-	removed          []plan.Volume
-	transfer         *plan.Transfer
-	target           *testNode // of the transfer
-	seq              uint64
-	recordsMarks     bool
-	backups          []plan.Volume // recorded on b
-	budget, received atomic.Int64  // connections stall once they have received budget bytes
+	home              *testNode
+	volume            plan.Volume
+	opened, last      uint64
+	removed, released []plan.Volume
+	transfer          *plan.Transfer
+	target            *testNode // of the transfer
+	seq               uint64
+	recordsMarks      bool
+	backups           []plan.Volume // recorded on b
+	budget, received  atomic.Int64  // connections stall once they have received budget bytes
 }
 
 // testNode is a Manager with a server, on a disk that can lose power.
@@ -275,7 +275,7 @@ func (c *testCluster) publish(nodes ...*testNode) {
 	}
 	c.seq++
 	for _, n := range nodes {
-		p := plan.Volumes{LastGeneration: c.last, Removed: c.removed, RecordsMarks: c.recordsMarks}
+		p := plan.Volumes{LastGeneration: c.last, Removed: c.removed, Released: c.released, RecordsMarks: c.recordsMarks}
 		if v := c.volume; c.home != nil {
 			v.Here = n == c.home
 			p.All = []plan.Volume{v}

@@ -23,7 +23,7 @@
 //	STORE/volumes/TREE/NAME[@INSTANCE]/owners  the user of the last start, and how to undo the last change of user
 //	STORE/volumes/TREE/NAME[@INSTANCE]/first-content  which shipped files the volume still waits for
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
-//	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved is added after a move
+//	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved or +released may follow
 //	STORE/backups/OWNER/NUMBER@VOLUME+ID/      a backup, or the spare in which the next is built; it also has a manifest
 //	STORE/scratch/                             snapshots, and the hashes of unchanged files; deleted at each start
 //	STORE/restic/                              the cache of restic
@@ -42,6 +42,8 @@
 //     the order's mark, until an operator has accepted that copy.
 //   - A copy with a stamp is deleted only if it belongs to this cluster and node, and a plan says that it was removed,
 //     that its transfer was aborted, or that it is outdated.
+//   - A copy that may have been current is deleted only if a move has copied it, or the leader has released it. Any other is
+//     stranded: the node reports it, and keeps it until the user deletes it.
 //   - An outdated copy is kept for a day. One that a move left behind is deleted earlier if the node has a newer retired
 //     copy of the volume. None is deleted while the volume's home is down, or is this node and lacks the current copy.
 //

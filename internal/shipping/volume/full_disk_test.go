@@ -48,7 +48,7 @@ func TestVolumeMovesOffAFullDisk(t *testing.T) {
 
 func TestVolumeIsRemovedFromAFullDisk(t *testing.T) {
 	runOnFullDisk(t, func(c *testCluster) {
-		c.removed, c.home = []plan.Volume{{Name: pgdata, ID: c.volume.ID}}, nil
+		c.removed, c.released, c.home = []plan.Volume{c.volume}, []plan.Volume{c.volume}, nil
 		c.publish()
 		c.pass(time.Second)
 		if !c.a.m.Report().Empty {

@@ -115,17 +115,23 @@ func (h ImageHelper) Invalidate(name string) error {
 	return os.Remove(filepath.Join(h.Folder(name), stampFile))
 }
 
-// MakeMountPoint leaves an empty folder in place of a volume. It retires a copy that is older than generation.
-func (h ImageHelper) MakeMountPoint(name string, generation uint64) error {
+// MakeMountPoint leaves an empty folder in place of a volume. It retires a copy that is older than generation. source is the
+// generation that this node has converted into the image, or 0.
+func (h ImageHelper) MakeMountPoint(name string, generation, source uint64) error {
 	dir := h.Folder(name)
-	if s, err := readStamp(dir); err == nil && h.m.cfg.Place.owns(s) && s.Generation >= generation {
+	s, err := readStamp(dir)
+	if err == nil && h.m.cfg.Place.owns(s) && s.Generation >= generation {
 		if s.Generation == generation && len(listNames(dir)) == 1 { // the stamp was written just after an unmount, and has no data
 			return h.Invalidate(name)
 		}
 		return fmt.Errorf("%s has generation %d, which generation %d must not replace", dir, s.Generation, generation)
 	}
 	if len(listNames(dir)) > 0 {
-		if err := h.m.retireCopy(name, true); err != nil { // the conversion has moved its data into the image
+		suffix := strandedSuffix
+		if err == nil && s.Generation == source {
+			suffix = movedSuffix
+		}
+		if err := h.m.retireCopy(diskCopy{name: name, dir: dir}, suffix); err != nil {
 			return err
 		}
 	}

@@ -69,11 +69,11 @@ func TestOnlyACopyWithDataBlocksAMountPoint(t *testing.T) {
 	runWithMarks(t, func(c *testCluster) {
 		c.a.stop()
 		helper := NewImageHelper(c.a.place, nil, nil)
-		if helper.MakeMountPoint(pgdata, c.volume.Generation) == nil {
+		if helper.MakeMountPoint(pgdata, c.volume.Generation, 0) == nil {
 			c.Fatal("a mount point has replaced the current copy")
 		}
 		c.must(os.RemoveAll(c.a.data()))
-		c.must(helper.MakeMountPoint(pgdata, c.volume.Generation))
+		c.must(helper.MakeMountPoint(pgdata, c.volume.Generation, 0))
 		if entries, err := os.ReadDir(helper.Folder(pgdata)); err != nil || len(entries) > 0 {
 			c.Fatalf("the mount point has %v (%v)", entries, err)
 		}

@@ -73,17 +73,18 @@ type Manager struct {
 	diskMu     sync.Mutex
 	goroutines sync.WaitGroup
 
-	mu      sync.Mutex
-	plan    *indexedPlan  // nil until the first plan
-	changed chan struct{} // closed and replaced when the plan, the jobs, the installed copies or their marks change
-	jobs    map[uint64]*job
-	copies  []plan.Copy
-	orphans []plan.Orphan
-	marks   markState
-	sizes   map[string]measurement
-	scans   map[scanKey]*scanResult
-	empty   bool
-	backups backupState
+	mu       sync.Mutex
+	plan     *indexedPlan  // nil until the first plan
+	changed  chan struct{} // closed and replaced when the plan, the jobs, the installed copies or their marks change
+	jobs     map[uint64]*job
+	copies   []plan.Copy
+	orphans  []plan.Orphan
+	marks    markState
+	sizes    map[string]measurement
+	scans    map[scanKey]*scanResult
+	empty    bool
+	backups  backupState
+	stranded strandedState
 }
 
 // indexedPlan is a plan with indexes. It is never modified.
@@ -101,7 +102,7 @@ func New(cfg Config) *Manager {
 	m := &Manager{
 		cfg: cfg, syncData: syncEntries, prepareSnapshot: prepareMirrorSnapshot, settleTime: time.Second,
 		wakeReconciler: make(chan struct{}, 1), wakeCleaner: make(chan struct{}, 1), wakeMeasurer: make(chan struct{}, 1),
-		copyTurn: make(chan struct{}, 1), changed: make(chan struct{}), marks: newMarkState(),
+		copyTurn: make(chan struct{}, 1), changed: make(chan struct{}), marks: newMarkState(), stranded: strandedState{wake: make(chan struct{}, 1)},
 		jobs: map[uint64]*job{}, sizes: map[string]measurement{}, scans: map[scanKey]*scanResult{},
 		backupTurn: make(chan struct{}, 1), backups: backupState{snapshots: map[uint64]*snapshotSlot{}, exports: map[uint64]plan.Transfer{}},
 	}
@@ -155,7 +156,8 @@ func (m *Manager) findOutgoingLocked(generation uint64) (plan.Transfer, bool) {
 func (m *Manager) Report() Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := Report{Copies: slices.Clone(m.copies), Orphans: m.orphans, Empty: m.empty, MissingBackups: m.backups.missing, Notices: m.backups.notices}
+	r := Report{Copies: slices.Clone(m.copies), Orphans: m.orphans, Empty: m.empty, MissingBackups: m.backups.missing}
+	r.Notices = slices.Concat(m.backups.notices, m.stranded.notices)
 	for i := range r.Copies {
 		c := &r.Copies[i]
 		c.Bytes, c.Generation, c.Mark = m.sizes[c.Name].bytes, m.marks.unrecorded[c.Name].generation, m.marks.unrecorded[c.Name].mark
@@ -178,6 +180,7 @@ func (m *Manager) Run(ctx context.Context) {
 	m.goroutines.Go(func() { m.runCleaner(ctx) })
 	m.goroutines.Go(func() { m.runMeasurer(ctx) })
 	m.goroutines.Go(func() { m.runMarker(ctx) })
+	m.goroutines.Go(func() { m.runStrandedReporter(ctx) })
 	for ctx.Err() == nil {
 		wait.SleepUntilWoken(ctx, m.wakeReconciler, m.reconcile(ctx))
 	}

@@ -39,9 +39,17 @@ func planWith(id, generation uint64, here bool) plan.Volumes {
 	return plan.Volumes{LastGeneration: generation, All: []plan.Volume{{Name: pgdata, ID: id, Generation: generation, Here: here}}}
 }
 
+// released adds the release of a generation of the volume with the id 3.
+func released(generation uint64, p plan.Volumes) plan.Volumes {
+	p.Released = []plan.Volume{{Name: pgdata, ID: 3, Generation: generation}}
+	return p
+}
+
 func TestWhatIsDeleted(t *testing.T) {
 	removed := plan.Volumes{LastGeneration: 9, Removed: []plan.Volume{{Name: pgdata, ID: 3}}}
-	homeIsDown := planWith(3, 7, false)
+	aborted := planWith(3, 5, false)
+	aborted.LastGeneration = 7
+	homeIsDown := released(5, planWith(3, 7, false))
 	homeIsDown.HomeIsDown = []string{pgdata}
 	own, foreign := ownStamp(3, 5), stamp{Cluster: "c2", Node: "a", ID: 3, Generation: 5}
 	for name, test := range map[string]struct {
@@ -50,23 +58,28 @@ func TestWhatIsDeleted(t *testing.T) {
 		soon, afterADay     string
 	}{
 		"current":                 {&own, nil, planWith(3, 5, true), "installed", "installed"},
-		"outdated":                {&own, nil, planWith(3, 7, false), "retired", ""},
+		"outdated":                {&own, nil, released(5, planWith(3, 7, false)), "retired", ""},
+		"outdated, not released":  {&own, nil, planWith(3, 7, false), "retired", "retired"},
+		"earlier one released":    {&own, nil, released(4, planWith(3, 7, false)), "retired", "retired"},
 		"outdated, home is down":  {&own, nil, homeIsDown, "retired", "retired"},
 		"outdated at the home":    {&own, nil, planWith(3, 7, true), "installed", "installed"},
 		"newer than the plan":     {&own, nil, planWith(3, 4, false), "installed", "installed"},
 		"unknown id":              {&own, nil, planWith(6, 7, false), "installed", "installed"},
 		"not in the plan":         {&own, nil, plan.Volumes{LastGeneration: 9}, "installed", "installed"},
-		"removed":                 {&own, nil, removed, "", ""},
+		"removed":                 {&own, nil, released(5, removed), "", ""},
+		"removed, not released":   {&own, nil, removed, "retired", "retired"},
 		"another id removed":      {new(ownStamp(4, 5)), nil, removed, "installed", "installed"},
 		"other cluster":           {&foreign, nil, removed, "installed", "installed"},
 		"other node":              {&stamp{Cluster: "c1", Node: "z", ID: 3, Generation: 5}, nil, planWith(3, 7, false), "installed", "installed"},
 		"no stamp":                {&stamp{}, nil, removed, "installed", "installed"},
-		"replaced":                {&own, new(ownStamp(3, 7)), planWith(3, 7, true), "installed retired", "installed"},
+		"replaced":                {&own, new(ownStamp(3, 7)), released(5, planWith(3, 7, true)), "installed retired", "installed"},
+		"replaced, not released":  {&own, new(ownStamp(3, 7)), planWith(3, 7, true), "installed retired", "installed retired"},
 		"foreign copy makes way":  {&foreign, new(ownStamp(3, 7)), planWith(3, 7, true), "installed retired", "installed retired"},
 		"unknown id makes way":    {&own, new(ownStamp(7, 7)), planWith(7, 7, true), "installed retired", "installed retired"},
 		"newer copy stays":        {new(ownStamp(3, 8)), new(ownStamp(3, 7)), planWith(3, 7, true), "installed incoming", "installed incoming"},
 		"interrupted install":     {nil, new(ownStamp(3, 7)), planWith(3, 7, true), "installed", "installed"},
-		"aborted":                 {nil, new(ownStamp(3, 7)), removed, "", ""},
+		"aborted":                 {nil, new(ownStamp(3, 7)), aborted, "", ""},
+		"removed while empty":     {nil, new(ownStamp(3, 7)), removed, "", ""},
 		"aborted and unfinished":  {nil, &stamp{}, removed, "", ""},
 		"unfinished is not used":  {nil, &stamp{}, planWith(3, 7, true), "incoming", "incoming"},
 		"beyond the plan":         {nil, &stamp{}, planWith(3, 6, false), "incoming", "incoming"},
@@ -152,7 +165,7 @@ func TestRetiredCopyThatMayBeTheOnlyOneIsKept(t *testing.T) {
 				older := ownStamp(3, 5)
 				older.Sealed = test.sealed
 				c.plant(homeDir(c.a.place.Store, pgdata), older)
-				c.a.follow(sentPlan{volumes: planWith(3, 7, false)})
+				c.a.follow(sentPlan{volumes: released(5, planWith(3, 7, false))})
 				c.a.stop()
 				newer := filepath.Join(c.a.place.Store, retiredFolder, fmt.Sprintf("%d@%s", time.Now().Unix(), flatten(pgdata)))
 				c.plant(newer, test.newer)
@@ -174,7 +187,7 @@ func TestCopyInUseIsNotDeleted(t *testing.T) {
 		c.create(c.a)
 		c.writeVariety()
 		c.a.set(func() { c.a.inUse = true })
-		c.home, c.removed = nil, []plan.Volume{c.volume}
+		c.home, c.removed, c.released = nil, []plan.Volume{c.volume}, []plan.Volume{c.volume}
 		c.publish()
 		c.pass(time.Minute)
 		c.must(c.check(c.a))

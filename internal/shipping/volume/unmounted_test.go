@@ -76,7 +76,7 @@ func TestStoreLeavesARemovedMirrorToTheAgent(t *testing.T) {
 		c.pass(time.Second)
 		mirror := c.a.place.MirrorDir(c.volume.Generation)
 		c.must(os.MkdirAll(filepath.Join(mirror, "image"), 0o700))
-		c.home, c.removed = nil, []plan.Volume{c.volume}
+		c.home, c.removed, c.released = nil, []plan.Volume{c.volume}, []plan.Volume{c.volume}
 		c.publish()
 		c.pass(time.Minute)
 		c.must(c.check(c.a))

@@ -29,13 +29,15 @@ func TestPortsPurgeWithALostNode(t *testing.T) {
 	}
 	out := s.sh(command + ";" + command + "--purge --yes")
 	t.Log(out)
-	for _, want := range []string{"the backup shop/data@", "in a repository always stay", "its node is lost", "secret shop/backup is removed"} {
+	for _, want := range []string{"the backup shop/data@", "in a repository always stay", "its node is lost", "keeps that copy", "secret shop/backup is removed"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q", want)
 		}
 	}
 	s.connect(home)
 	s.Start(home)
+	s.expect("sw status", home.Name+" keeps an earlier copy of the volume shop/data")
+	s.sh("sw status | grep -o \"rm -r '[^']*'\" | sh")
 	s.expect("echo left: $(find "+s.stores+" -name precious).", "left: .")
 	s.expect("sw secret list", "other/key")
 	if after := s.sh(sumRepository); after != before {

@@ -74,7 +74,7 @@ func TestBackupIsRestoredAfterItsHomeIsLost(t *testing.T) {
 	}
 
 	c.Start(home)
-	c.expect(home.Name+" keeps the data of shop/data", "status")
+	c.expect(home.Name+" keeps an earlier copy of the volume shop/data", "status")
 }
 
 func TestBackupsGoOnThroughPlannedChanges(t *testing.T) {

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/mirror/exchange"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/shipping/leader"
 	"github.com/selfware/selfware/internal/test/drbdmodel"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 )
@@ -202,7 +204,8 @@ type mirrorAgent struct {
 // runMirrors starts both sides of the requests about mirrors. They end with ctx.
 func (p *process) runMirrors(ctx context.Context) {
 	s := p.m.s
-	a := &mirrorAgent{devices: s.devices, p: p, exchange: exchange.New(p.m.id, p.node, func() bool { return false })}
+	releases := cmp.Or(p.shipping, leader.New(leader.Config{})) // without stores, nothing is released
+	a := &mirrorAgent{devices: s.devices, p: p, exchange: exchange.New(p.m.id, p.node, releases, func() bool { return false })}
 	a.plan.Store(&steps.Plan{})
 	port, self := p.node.MirrorListener(), record.Host{Key: "key of " + p.m.name, Endpoint: p.self().API}
 	s.wg.Go(func() { a.exchange.Serve(ctx, port) })
