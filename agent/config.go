@@ -62,6 +62,7 @@ type Launch struct {
 	// defaultHostname and aliases are as in oci.Container.
 	defaultHostname string
 	aliases         map[string]string
+	writers         map[string][]claim.Writer // as in runner.Spec
 }
 
 // Processes is the process table of this node. Its methods do not block. The results arrive as events,

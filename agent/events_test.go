@@ -163,13 +163,14 @@ func TestSpecOf(t *testing.T) {
 	want.MoreEnvFiles, want.EnvInherit, want.Resources = p.MoreEnvFiles, p.EnvInherit, &runner.Resources{Memory: 1, Required: true}
 	want.Hooks = giveHooks(p)
 	want.Memo, want.Folders = "m", &claim.Folders{Files: "/files"}
+	want.Writers = map[string][]claim.Writer{"shop/data": nil}
 	p.SignalsFirst, want.SignalsFirst = true, true
 	p.ComposeEnv, want.ComposeEnv = true, true
 	p.Container, want.Container = &tree.Container{HostNetwork: true}, &oci.Container{HostNetwork: true}
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}
 	listens := []sockets.Port{{Network: "tcp", Number: 1}, {Network: "udp", Number: 1}, {Network: "tcp", Number: 2}}
 	p.Probe.Delay, want.Probe.Delay, want.Probe.DelayPorts = 5, 5, listens
-	got := runnerSpecOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, LeaseOnly: true, Tail: true, Memo: "m", Folders: want.Folders})
+	got := runnerSpecOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, LeaseOnly: true, Tail: true, Memo: "m", Folders: want.Folders, writers: want.Writers})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}

@@ -46,6 +46,26 @@ func listUsesOfVolume(name string, p *tree.Program, shared *tree.VolumeUses) []t
 	return slices.DeleteFunc(slices.Clone(shared.List), func(u tree.VolumeUse) bool { return u.Volume != name || u.Content == "" })
 }
 
+// placeWriters returns runner.Spec.Writers for the writers of an order.
+func (a *Agent) placeWriters(writers []tree.VolumeWriter) map[string][]claim.Writer {
+	if len(writers) == 0 {
+		return nil
+	}
+	byVolume := make(map[string][]claim.Writer)
+	for _, w := range writers {
+		placed := claim.Writer{Path: w.Path, Subfolder: w.Volume.Subfolder, IsJob: w.IsJob, User: w.User, Group: w.Group}
+		if len(w.Image) > 0 {
+			placed.MountPath = w.Volume.Path
+			if f := a.foldersOf(w.Path, "", &tree.Program{Container: &tree.Container{Folders: w.Image}}, nil); f != nil {
+				placed.Image = f.Files
+			}
+		}
+		name := w.Volume.FullName(tree.TreeName(w.Path), "")
+		byVolume[name] = append(byVolume[name], placed)
+	}
+	return byVolume
+}
+
 // withFolderVariables returns values together with the variables that hold the paths of the folders of p.
 func withFolderVariables(values tree.Variables, p *tree.Program, f *claim.Folders) tree.Variables {
 	if f == nil {

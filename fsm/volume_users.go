@@ -119,6 +119,9 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 	}
 	spec := s.trees[treeName].Spec()
 	o.Program, o.SharedUses = &program, spec.ListSharedUses(&program)
+	if writers := spec.ListVolumeWriters(program.Volumes); len(writers) <= tree.MaxVolumeWriters {
+		o.Writers = writers
+	}
 	c, found := s.trees[treeName].Find(o.Path)
 	return usable || !found || c.Epoch() != o.Epoch || c.Phase() == tree.PhaseStopping
 }

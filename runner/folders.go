@@ -269,6 +269,7 @@ func (r *Runner) giveVolumesToUser(p *proc, s *Spec) (owned bool, err error) {
 	r.mu.Lock()
 	volumes := cmp.Or(p.folders.wanted, s.Folders).Volumes // a newer order may have made one of them shared
 	r.mu.Unlock()
+	volumes = r.withWriterIDs(p, s, l, volumes)
 	if s.Container != nil {
 		return true, r.prepareVolumesForContainer(s, volumes, l)
 	}

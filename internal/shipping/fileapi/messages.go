@@ -96,3 +96,12 @@ type RoomAnswer struct {
 	Short   []string `json:"short,omitempty" doc:"The nodes on which room is short"`
 	Dropped []int    `json:"dropped,omitempty" doc:"The revisions that are given up"`
 }
+
+// VolumeOwner describes a folder of a shared volume, as its node finds it now.
+type VolumeOwner struct {
+	UID          uint32 `json:"uid" doc:"The owner of the folder, as the machine sees it"`
+	Name         string `json:"name,omitempty" doc:"The name of that user on the machine"`
+	Empty        bool   `json:"empty,omitempty" doc:"The folder has no files"`
+	Unused       bool   `json:"unused,omitempty" doc:"No writer has started on the folder since it was created or imported"`
+	KnowsWriters bool   `json:"knows_writers,omitempty" doc:"The node has recorded the user of each writer"`
+}

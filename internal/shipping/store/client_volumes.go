@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/restic"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/shipping/volume"
@@ -25,6 +26,11 @@ func (c *Client) ExportVolume(ctx context.Context, name string, generation uint6
 	calls := &volumeCalls{transport: c.transport}
 	archive, err := volume.Export(ctx, &http.Client{Transport: calls}, baseURL, name, generation, maxPause)
 	return archive, calls.withKind(err)
+}
+
+// ReadVolumeOwner is volume.ReadOwner for this store.
+func (c *Client) ReadVolumeOwner(ctx context.Context, name string, generation uint64, subfolder string) (fileapi.VolumeOwner, error) {
+	return volume.ReadOwner(ctx, &http.Client{Transport: c.transport}, baseURL, name, generation, subfolder)
 }
 
 // ExportBackup is volume.ExportBackup for this store.

@@ -40,7 +40,7 @@ func resolveChild(t *testing.T, keys string, cluster fileapi.TreeFiles, stored s
 	}
 	file := &treeFile{
 		spec: parsed, uses: appendUses(nil, "shop", parsed.Children), images: appendImageUses(nil, "shop", parsed.Children),
-		cluster: cluster, storedImages: make(map[string]*imageView),
+		cluster: cluster, storedImages: make(map[string]*imageView), imageViews: make(map[string]*imageView),
 	}
 	d := newDeploy(nil, Options{Progress: func(string) {}, Warn: func(_, warning string) { messages += "warning: " + warning }})
 	defer d.Close()

@@ -20,7 +20,7 @@
 //
 //	STORE/volumes/TREE/NAME[@INSTANCE]/data    what the worker gets
 //	STORE/volumes/TREE/NAME[@INSTANCE]/stamp   cluster, node, volume id, generation, seal and mark
-//	STORE/volumes/TREE/NAME[@INSTANCE]/owners  the user of the last start, and how to undo the last change of user
+//	STORE/volumes/TREE/NAME[@INSTANCE]/owners  the users of the last starts, and how to undo the last change of user
 //	STORE/volumes/TREE/NAME[@INSTANCE]/first-content  which shipped files the volume still waits for
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
 //	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved or +released may follow

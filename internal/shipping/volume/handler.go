@@ -52,6 +52,7 @@ func (m *Manager) Handler(identify func(*http.Request) Caller) http.Handler {
 	}
 	route("POST "+Prefix+"import", false, m.serveImport)
 	route("GET "+Prefix+"export", false, m.serveExport)
+	route("GET "+Prefix+"owner", false, m.serveOwner)
 	route("POST "+ExportBackupPath, false, m.serveBackupExport)
 	route("POST "+SnapshotsPath, false, m.serveSnapshots)
 	route("POST "+Prefix+"manifest", true, m.serveManifest)

@@ -111,7 +111,7 @@ func finishChange(path string, r ownerRecord) (ownerRecord, error) {
 	if err := r.Next.changeOwners(path, r.Last); err != nil {
 		return r, err
 	}
-	r = ownerRecord{User: &r.Next.To, Last: r.Next}
+	r = ownerRecord{User: &r.Next.To, Last: r.Next, Shared: r.Shared}
 	return r, writeRecordIfItFits(path, r)
 }
 

@@ -61,29 +61,40 @@ func keepPlaceholders(path string) error {
 	return nil
 }
 
-// removePlaceholders deletes the files in a folder of the volume at path, if all of them are placeholders. It keeps the
-// folders, because running containers may have mounted them.
-func removePlaceholders(path, subfolder string) error {
-	lines, err := os.ReadFile(placeholdersPath(path))
-	if err != nil {
-		return nil // without a list, all files are data
-	}
+// readPlaceholders returns the set of the placeholders of the volume at path. Without a list, all files are data.
+func readPlaceholders(path string) map[string]bool {
+	lines, _ := os.ReadFile(placeholdersPath(path))
 	isPlaceholder := make(map[string]bool)
 	for line := range strings.Lines(string(lines)) {
 		isPlaceholder[line] = true
+	}
+	return isPlaceholder
+}
+
+// hasData reports whether an open folder of the volume at path has other files than placeholders.
+func hasData(path string, dir *os.File) bool {
+	isPlaceholder := readPlaceholders(path)
+	return nil != walkFiles(int(dir.Fd()), ".", func(e *foundEntry) error {
+		if !isPlaceholder[identifyFile(e)] {
+			return errFoundFile
+		}
+		return nil
+	})
+}
+
+// removePlaceholders deletes the files in a folder of the volume at path, if all of them are placeholders. It keeps the
+// folders, because running containers may have mounted them.
+func removePlaceholders(path, subfolder string) error {
+	isPlaceholder := readPlaceholders(path)
+	if len(isPlaceholder) == 0 {
+		return nil
 	}
 	dir, err := openSubfolder(path, subfolder)
 	if err != nil {
 		return err
 	}
 	defer dir.Close()
-	hasData := nil != walkFiles(int(dir.Fd()), ".", func(e *foundEntry) error {
-		if !isPlaceholder[identifyFile(e)] {
-			return errFoundFile
-		}
-		return nil
-	})
-	if !hasData {
+	if !hasData(path, dir) {
 		err = walkFiles(int(dir.Fd()), ".", func(e *foundEntry) error {
 			if !isPlaceholder[identifyFile(e)] { // a program has just written it
 				return nil

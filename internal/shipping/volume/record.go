@@ -28,9 +28,13 @@ type ownerRecord struct {
 	// Last is the change that gave the volume to User. Next is a change that has begun, and may be incomplete.
 	Last *ownerChange `json:"last,omitempty"`
 	Next *ownerChange `json:"next,omitempty"`
+	// Shared describes the folders that the writers of a shared volume have mounted, by subfolder.
+	Shared map[string]sharing `json:"shared,omitempty"`
 }
 
-func (r ownerRecord) isEmpty() bool { return r == ownerRecord{} }
+func (r ownerRecord) isEmpty() bool {
+	return r.User == nil && r.TopMode == nil && r.Last == nil && r.Next == nil && r.Shared == nil
+}
 
 // mayHaveRunUnrecorded reports whether a child of an unknown user may have written the data in this folder.
 func (r ownerRecord) mayHaveRunUnrecorded(data string) bool {

@@ -4,6 +4,7 @@ import (
 	"os"
 	"sync"
 
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -12,6 +13,7 @@ type Use struct {
 	// UID and GID are the ids that the machine sees.
 	UID, GID int
 	Shared   bool
+	Writers  claim.Writers
 	// ReadOnly, Subfolder and Content are for containers. Content is the image's folder at the volume's place, or nil.
 	ReadOnly  bool
 	Subfolder string
@@ -34,10 +36,10 @@ func lockPreparation(path string) (unlock func()) {
 // PrepareForUse makes the volume at path usable for a process. A volume that is not shared is prepared as by ChangeOwner
 // or PrepareForContainer.
 //
-// A shared volume is given to the first user that may write to all of it, and keeps its owners afterwards. The exception
-// is a user that could not reach the volume otherwise, because the volume goes from containers to programs without an
-// image, or the other way round. As long as a shared volume or a subfolder has no files, each container copies its
-// Content there. The Content of a container that writes also replaces placeholders.
+// A shared volume is given to the first user that may write to all of it, and again when it goes from containers to programs
+// without an image, or the other way round. writers.go has the rules for later changes of its owner. As long as a shared volume
+// or a subfolder has no files, each container copies its Content there. The Content of a container that writes also replaces
+// placeholders.
 func PrepareForUse(path string, u Use) error {
 	defer lockPreparation(path)()
 	return withFirstContent(path, u, prepareOwnerAndImageFiles)
@@ -56,7 +58,7 @@ func prepareOwnerAndImageFiles(path string, u Use) error {
 	case u.Shared && user.isInContainer():
 		err = prepareSharedForContainer(path, user, u)
 	case u.Shared:
-		err = prepareSharedForProcess(path, user)
+		err = prepareSharedForProcess(path, user, u)
 	case !user.isInContainer():
 		err = ChangeOwner(path, u.UID, u.GID)
 	case u.Subfolder == "":

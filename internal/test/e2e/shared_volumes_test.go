@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // sharingProgram appends lines to a volume inside its shipped folder, and acknowledges each line in the folder that is
@@ -74,4 +75,30 @@ func TestWritersOfASharedVolumeAreUpdatedAndMovedTogether(t *testing.T) {
 			t.Fatalf("P23: the line %q was acknowledged, but is not in the volume", line)
 		}
 	}
+}
+
+func TestSharedVolumeFollowsTheUserOfItsWriters(t *testing.T) {
+	need.Root(t)
+	c := newCounterCluster(t, 1)
+	for dir := c.RunningNodes()[0].Dir; filepath.Dir(dir) != filepath.Clean(os.TempDir()); {
+		dir = filepath.Dir(dir)
+		if err := os.Chmod(dir, 0o755); err != nil { // other users must reach the store
+			t.Fatal(err)
+		}
+	}
+	const format = "edition: 2\nname: shop\nupdate: {min_ready: 0s}\nchildren:\n  - {id: web, %s}\n  - {id: job, schedule: '@yearly', %[1]s}\n"
+	treeOf := func(uid int) string {
+		return fmt.Sprintf(format, fmt.Sprintf("user: '%d', run: [sleep, '600'], volumes: {data: {shared: true}}", uid))
+	}
+	writeAs := func(uid int) {
+		c.expect(fmt.Sprintf("written by %d", uid), "exec", "shop/web", "--", "sh", "-c", `touch "$VOLUME_DATA/file" && echo written by $(id -u)`)
+	}
+	c.Apply(treeOf(5001))
+	writeAs(5001)
+	c.writeFile(c.source, "shop.yaml", treeOf(5002))
+	c.expect("volume data, and its user changes from 5001 to 5002, so the files there get that owner", "plan", filepath.Join(c.source, "shop.yaml"))
+	c.Submit(treeOf(5002), "--yes")
+	writeAs(5002)
+	c.run("rollout", "revert", "shop")
+	writeAs(5001)
 }

@@ -48,6 +48,8 @@ type Volume struct {
 	// Use is how this process uses the volume. AllUses has the uses with first content that the tree has for a shared volume.
 	Use     tree.VolumeUse   `json:",omitzero"`
 	AllUses []tree.VolumeUse `json:",omitempty"`
+	// Writers is added by the runner, for ChangeOwner and PrepareForContainer.
+	Writers Writers `json:"-"`
 }
 
 // VolumePaths returns the paths of the volumes. f may be nil.
@@ -98,7 +100,7 @@ type Store interface {
 	// CheckFolders returns nil if the files are complete and each volume is the ordered copy. waited is how long the
 	// start has waited so far.
 	CheckFolders(f *Folders, waited time.Duration) *Obstacle
-	// ChangeOwner gives a volume to a user, unless it belongs to that user already, or is shared and has had a user.
+	// ChangeOwner gives a volume to a user, unless it belongs to that user already. For a shared volume, v.Writers decides.
 	ChangeOwner(v Volume, uid, gid int) error
 	// NoteUse says that a child is starting on the volumes at paths, or has exited. It never blocks.
 	NoteUse(paths []string)
@@ -112,6 +114,6 @@ type ContainerStore interface {
 	// ContainersDir returns the folder for the files that containers write outside their volumes. It may not exist yet.
 	ContainersDir() string
 	// PrepareForContainer gives a volume to a container's user. If the volume is new, it first gets a copy of the folder
-	// content, unless that is nil. A shared volume goes only to its first user.
+	// content, unless that is nil. For a shared volume, v.Writers decides who gets it.
 	PrepareForContainer(v Volume, content *os.File, uid, gid int) error
 }

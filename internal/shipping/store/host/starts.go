@@ -137,7 +137,7 @@ func (h *Host) ChangeOwner(v claim.Volume, uid, gid int) error {
 
 func useOfVolume(v claim.Volume, uid, gid int) volume.Use {
 	return volume.Use{
-		UID: uid, GID: gid, Shared: v.Shared, ReadOnly: v.ReadOnly, Subfolder: v.Subfolder,
+		UID: uid, GID: gid, Shared: v.Shared, ReadOnly: v.ReadOnly, Subfolder: v.Subfolder, Writers: v.Writers,
 		FirstContent: v.FirstContent, Own: v.Use, AllUses: v.AllUses,
 	}
 }
