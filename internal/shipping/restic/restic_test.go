@@ -164,3 +164,18 @@ func TestRepeatedIDIsAnotherVolume(t *testing.T) {
 		}
 	}
 }
+
+func TestSettingsHideNoSnapshot(t *testing.T) {
+	listed := `[{"id": "` + strings.Repeat("a", 64) + `", "tags": ["` + strings.ReplaceAll(snapshotAt(0, "c-7").tags(), ",", `", "`) + `", "volume", "volume=db"]}]`
+	installFakeProgram(t, "restic", `if [ -n "$RESTIC_HOST$RESTIC_IGNORE_INODE" ]; then echo []; else echo '`+listed+`'; fi`)
+	c := Client{Repository: plan.Repository{Env: []string{"RESTIC_IGNORE_INODE=true"}, SecretEnv: [][]byte{[]byte("RESTIC_HOST=shop")}}}
+	if backups, err := c.List(t.Context(), "shop"); err != nil || len(backups) != 1 {
+		t.Errorf("the list is %v (%v)", backups, err)
+	}
+	for _, flags := range []string{"--host shop", "-Hshop", "--no-cache --tag=nightly"} {
+		c.Env = []string{"RESTIC_FLAGS=" + flags}
+		if _, err := c.List(t.Context(), "shop"); err == nil || !strings.Contains(err.Error(), "would hide snapshots") {
+			t.Errorf("with %s, got %v", flags, err)
+		}
+	}
+}

@@ -69,7 +69,7 @@ func parseSnapshot(treeName, id string, tags []string) (Snapshot, bool) {
 	values := make(map[string]string)
 	for _, tag := range tags {
 		name, value, _ := strings.Cut(tag, "=")
-		values[name] = value
+		values[name] = cmp.Or(values[name], value) // the user's own tags come later, and may have the same names
 	}
 	s := Snapshot{ID: id, Volume: values["volume"], Identity: values["identity"], Backup: values["backup"]}
 	s.Volumes, _ = strconv.Atoi(values["volumes"])
