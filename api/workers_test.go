@@ -39,9 +39,12 @@ type authors struct {
 	by chan string
 }
 
-func (a authors) Rotate(_ context.Context, by string) error                { a.by <- by; return nil }
-func (a authors) SetLock(_ context.Context, _ bool, by string) error       { a.by <- by; return nil }
-func (a authors) SetRecovery(_ context.Context, _ []byte, by string) error { a.by <- by; return nil }
+func (a authors) Rotate(_ context.Context, by string) error          { a.by <- by; return nil }
+func (a authors) SetLock(_ context.Context, _ bool, by string) error { a.by <- by; return nil }
+func (a authors) SetRecovery(_ context.Context, _ []byte, _ bool, by string) error {
+	a.by <- by
+	return nil
+}
 
 // TestNobodyChangesKeysUnderAnotherName, nor secrets.
 func TestNobodyChangesKeysUnderAnotherName(t *testing.T) {

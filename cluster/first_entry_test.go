@@ -40,7 +40,7 @@ func TestRequestsWaitForTheFirstKeys(t *testing.T) {
 			_, err := n.SetNotify(ctx, fsm.Command{}, fsm.Notify{}, "https://example.com/hook")
 			return err
 		}},
-		{"recovery code", func(ctx context.Context, n *Node) error { return n.SetRecovery(ctx, public, "ann") }},
+		{"recovery code", func(ctx context.Context, n *Node) error { return n.SetRecovery(ctx, public, false, "ann") }},
 		{"rotate", func(ctx context.Context, n *Node) error { return n.Rotate(ctx, "ann") }},
 		{"lock off", func(ctx context.Context, n *Node) error { return n.SetLock(ctx, false, "ann") }},
 	} {

@@ -329,9 +329,17 @@ func TestRecoveryCode(t *testing.T) {
 		set("shop/db", "first")
 		early := saved()
 		code, public := keys.NewRecovery()
-		other, _ := keys.NewRecovery()
-		if err := errors.Join(n.SetRecovery(l.t.Context(), public, "ann"), n.Rotate(l.t.Context(), "ann")); err != nil {
+		other, otherPublic := keys.NewRecovery()
+		results := make(chan error)
+		go func() { results <- n.SetRecovery(l.t.Context(), otherPublic, false, "bob") }()
+		if first, second := n.SetRecovery(l.t.Context(), public, false, "ann"), <-results; (first == nil) == (second == nil) || !errors.Is(errors.Join(first, second), errHasRecoveryCode) {
+			t.Fatalf("two callers at once get %v and %v, want one refusal", first, second)
+		}
+		if err := errors.Join(n.SetRecovery(l.t.Context(), public, true, "ann"), n.Rotate(l.t.Context(), "ann")); err != nil {
 			t.Fatal(err)
+		}
+		if err := n.SetRecovery(l.t.Context(), otherPublic, false, "bob"); !errors.Is(err, errHasRecoveryCode) {
+			t.Errorf("a second code gets %v", err)
 		}
 		set("shop/key", "second")
 		all, err := OpenSaved(saved(), code)

@@ -23,7 +23,7 @@ func (l *lab) locked() string {
 	}
 	code, public := keys.NewRecovery()
 	_, err := n.SetSecret(ctx, fsm.Command{}, "shop/db", []byte("value"))
-	if err := errors.Join(err, n.SetRecovery(ctx, public, "ann"), n.SetLock(ctx, true, "ann")); err != nil {
+	if err := errors.Join(err, n.SetRecovery(ctx, public, false, "ann"), n.SetLock(ctx, true, "ann")); err != nil {
 		l.t.Fatal(err)
 	}
 	return code

@@ -29,15 +29,20 @@ func recoveryCodeCommand() *cli.Command {
 		Name: "recovery-code", Usage: "create the code that you need to restore secrets from a backup",
 		Description: "   Secrets are encrypted, also in the backups that `raft snapshot save` writes. If all machines are lost,\n" +
 			"   only the recovery code can decrypt them. The code is shown once and no node stores it, so keep it in a\n" +
-			"   safe place, separate from the backups. Each run creates a new code; older backups still need the older\n" +
-			"   code.",
+			"   safe place, separate from the backups. If the cluster has a code already, the command needs --replace.\n" +
+			"   A backup needs the code that was current when it was taken.",
+		Flags:  []cli.Flag{&cli.BoolFlag{Name: "replace", Usage: "replace the code that the cluster has, because it is lost or has leaked", DisableDefaultText: true}},
 		Action: withClient(createRecoveryCode),
 	}
 }
 
 func createRecoveryCode(c *cli.Context, cl *client.Client) error {
 	code, public := keys.NewRecovery()
-	done, err := cl.SetRecovery(c.Context, public)
+	set := cl.SetRecovery
+	if c.Bool("replace") {
+		set = cl.ReplaceRecovery
+	}
+	done, err := set(c.Context, public)
 	if err != nil {
 		return err
 	}

@@ -199,8 +199,11 @@ var commandExamples = map[string][]example{
 		{"raft snapshot restore backup.snap", "Restore a backup in the cluster that it was taken from"},
 		{"raft snapshot restore backup.snap --recovery-code-file code.txt", "Restore a backup in a new cluster, including its secrets"},
 	},
-	"recovery-code": {{"recovery-code", "Create a recovery code; write it down, and then take a new backup"}},
-	"recover":       {{"recover --data /var/lib/selfware", "Rebuild the cluster from the stopped node on this machine"}},
+	"recovery-code": {
+		{"recovery-code", "Create a recovery code; write it down, and then take a new backup"},
+		{"recovery-code --replace", "Replace a code that is lost"},
+	},
+	"recover": {{"recover --data /var/lib/selfware", "Rebuild the cluster from the stopped node on this machine"}},
 
 	"access add": {
 		{"access add ann --role operate", "Print a login command for a colleague"},
