@@ -5,6 +5,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
+	"github.com/selfware/selfware/internal/shipping/repoaddress"
 	"github.com/selfware/selfware/schedule"
 	"github.com/selfware/selfware/tree"
 )
@@ -42,7 +43,7 @@ func chooseBackupWarning(was, now *tree.Backup) string {
 		return "%s will no longer be backed up, and the existing backups stay"
 	case was.To != "" && now.To == "":
 		return "the backups of %s will no longer be stored in a repository"
-	case was.To != "" && now.To != was.To:
+	case was.To != "" && !repoaddress.IsSameRepository(was.To, now.To):
 		return "the backups of %s will go to another repository, and the snapshots in the previous repository are no longer listed"
 	case was.Schedule != schedule.Manual && now.Schedule == schedule.Manual:
 		return "%s will no longer be backed up on a schedule"

@@ -40,3 +40,29 @@ func TestTokenDeploysATreeWithARepository(t *testing.T) {
 		}
 	}
 }
+
+func TestPasswordInTheAddressOfARepository(t *testing.T) {
+	w := newWorld(t, 1)
+	shopWith := func(login string) string {
+		return "name: shop\nchildren: [{id: db, run: x, volumes: data, backup: {schedule: manual, to: 'rest:http://" + login + "@host/', env: {RESTIC_PASSWORD: x}}}]"
+	}
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWith("ann:hunter2"))}) // as an earlier version has stored it
+	ofTree, ask := w.grantShop(access.Admin), w.nodes[0].tls(t)
+	admin, operator := w.grant(access.Grant{Name: "admin", Role: access.Admin}), w.grant(access.Grant{Name: "operator", Role: access.Operate})
+	expect := func(want string) func(int, string) {
+		return func(code int, body string) {
+			t.Helper()
+			if !strings.Contains(body, want) || want != "hunter2" && strings.Contains(body, "hunter2") || strings.Contains(body, "another repository") {
+				t.Errorf("got %d %s, want %q", code, body, want)
+			}
+		}
+	}
+	expect("hunter2")(ask("GET", "/v1/trees/shop/spec", "", admin))
+	expect("ann:***@host")(ask("GET", "/v1/trees/shop/spec", "", operator))
+	expect("ann:***@host")(ofTree("GET", "/v1/trees/shop/spec", ""))
+	expect("RESTIC_REST_PASSWORD: {secret: shop/")(ask("PUT", "/v1/trees/shop", shopWith("ann:hunter2"), admin))
+	expect("has a password")(ask("POST", "/v1/plan", strings.Replace(shopWith("ann:hunter2"), "rest:", "", 1), admin))
+	expect("ann:***@host")(ask("POST", "/v1/plan", shopWith("ann"), admin))
+	expect("Applied")(ask("PUT", "/v1/trees/shop", shopWith("ann"), admin))
+	expect("ann:***@host")(ask("GET", "/v1/trees/shop/diff", "", operator))
+}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
@@ -103,7 +104,11 @@ func (s *Server) getSpec(ctx context.Context, in *treeNameInput) (*rawAnswer, er
 	case old == nil:
 		return nil, notFound("there is no tree %q", in.Name)
 	}
-	return &rawAnswer{Index: index, ContentType: "application/yaml", ETag: `"` + fsm.Tag(*old) + `"`, Body: spec.Format(*old)}, nil
+	shown := *old
+	if rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine()); err != nil || rights.Role < access.Admin || rights.Tree != "" {
+		shown = spec.HideRepositoryPasswords(shown)
+	}
+	return &rawAnswer{Index: index, ContentType: "application/yaml", ETag: `"` + fsm.Tag(*old) + `"`, Body: spec.Format(shown)}, nil
 }
 
 // readTreeSpec returns the specification of a tree; nil if there is no such tree. A specification

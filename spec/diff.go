@@ -57,7 +57,8 @@ type Change struct {
 }
 
 // FieldChange is one key with its old and new value as YAML. An empty value means that the key is not
-// set. The value of files is shortened, and has no password or query of a URL.
+// set. The value of files is shortened, and has no password or query of a URL. The address of a repository has no
+// password either.
 type FieldChange struct {
 	Name string `json:"name"`
 	Old  string `json:"old"`
@@ -109,7 +110,7 @@ func Diff(old, new *tree.Spec) []Change {
 		d.addWholeTree(newTreeDraft(*old), Remove, Stops)
 		d.addWholeTree(newTreeDraft(*new), Add, Starts)
 	default:
-		a, b := newTreeDraft(*old), newTreeDraft(*new)
+		a, b := newTreeDraft(HideRepositoryPasswords(*old)), newTreeDraft(HideRepositoryPasswords(*new))
 		if fields, _ := diffFields(treeTable.entries, a, b); len(fields) > 0 {
 			d.addChange(new.Name, Changed, NoRestart, fields)
 		}

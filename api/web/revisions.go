@@ -195,7 +195,7 @@ func (p *page) addTreeFileBlock(t *supervisor.Tree) {
 }
 
 func formatTreeFile(s tree.Spec) treeFile {
-	file := treeFile{Text: string(spec.Format(s)), Note: "This is the current revision as the cluster stores it, without comments.", Command: cmdline.Format("tree --file", s.Name)}
+	file := treeFile{Text: string(spec.Format(spec.HideRepositoryPasswords(s))), Note: "This is the current revision as the cluster stores it, without comments.", Command: cmdline.Format("tree --file", s.Name)}
 	if len(file.Text) > maxFileBytes {
 		file.Text = strings.Clone(truncateUTF8(file.Text, maxFileBytes))
 		file.Note = "The file is too long, so only its beginning is shown. This command prints all of it:"

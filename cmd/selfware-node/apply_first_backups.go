@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/shipping/repoaddress"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -50,7 +51,7 @@ func compareBackups(previous, next tree.Spec, children []string) (added []addedB
 		child, isAdded, isNew := findChildSpec(next, path), false, false
 		for _, v := range child.Program.Volumes {
 			was, existed := before[v.Name]
-			isAdded = isAdded || was == nil || child.Backup.To != "" && child.Backup.To != was.To
+			isAdded = isAdded || was == nil || child.Backup.To != "" && !repoaddress.IsSameRepository(was.To, child.Backup.To)
 			isNew = isNew || !existed
 		}
 		if isAdded {

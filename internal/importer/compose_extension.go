@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/shipping/repoaddress"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -113,6 +114,7 @@ func (s *composeService) applyExtension() {
 		case slices.Contains(siteKeys, v.Key):
 			forSite = append(forSite, v)
 		case v.Key == "backup":
+			s.checkRepositoryAddress(v.Get("to"))
 			s.c.setKey(v.Key, formatFlow(s.moveBackupValuesToSecrets(v)), settingOf(v))
 		case v.Key == "scratch" && !v.IsNull:
 			for _, target := range settingOf(v).itemTexts() {
@@ -151,6 +153,14 @@ func (e *yamlEntry) replaceKey(v *compose.Value) {
 		*target = yamlEntry{key: v.Key, value: formatEncrypted(v.Text), from: settingOf(v)}
 	default:
 		*target = yamlEntry{key: v.Key, value: formatFlow(toSpecValue(v)), from: settingOf(v)}
+	}
+}
+
+// checkRepositoryAddress refuses an address with a password, because only the variables of a backup are encrypted.
+func (s *composeService) checkRepositoryAddress(to *compose.Value) {
+	if repoaddress.Password(to.Text) != "" {
+		s.p.flat.addError("%s (%s): backup.to has a password, which would not be encrypted; %s",
+			s.Name, formatPosition(to.File, to.Line), repoaddress.Advise(to.Text, `"${BACKUP_LOGIN}"`))
 	}
 }
 

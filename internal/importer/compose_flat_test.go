@@ -76,6 +76,7 @@ func TestFlatErrorsSayWhatToAdd(t *testing.T) {
 		"x-selfware: {id: b}":                               `cannot have the key "id"`,
 		"\n x-selfware: {miror: 1GiB}":                      "a (line 2): ",
 		"ports: [1, 2], x-selfware: {url: 'http://a.test'}": `{ports: {app: {listen: 1, url: "http://a.test"}}}`,
+		"x-selfware: {backup: {to: 'rest:http://ann:$PW@host/'}}":                         `add RESTIC_REST_PASSWORD: "${`,
 		"ports: ['443:1'], x-selfware: {ports: {web: {listen: 2, url: 'http://a.test'}}}": "publishes port 443",
 	} {
 		if p, text := convertFlat(dir, imageCase{keys: keys}, compose.Flags{}); p != nil || !strings.Contains(text, want) {

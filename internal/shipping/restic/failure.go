@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/selfware/selfware/internal/shipping/repoaddress"
 	"github.com/selfware/selfware/tree/message"
 )
 
@@ -81,10 +82,18 @@ func (c Client) quoteReason(output string) string {
 	return strings.Join(slices.Concat(ofSSH[max(0, len(ofSSH)-maxQuotedLines):], warnings, final[:min(len(final), maxQuotedLines)]), "; ")
 }
 
-var credentialsInURL = regexp.MustCompile(`://[^/\s]*@`)
+var (
+	credentialsInURL = regexp.MustCompile(`://[^/\s]*@`)
+	// invalidURL matches the error of url.Parse, whose reason quotes a part of a password that has a character such as /.
+	invalidURL = regexp.MustCompile(`parse "?\w[\w+]*://.*`)
+)
 
 func (c Client) withoutSecrets(text string) string {
-	text = credentialsInURL.ReplaceAllString(strings.ReplaceAll(text, c.Address, c.publicAddress()), "://")
+	if password := repoaddress.Password(c.Address); password != "" {
+		text = invalidURL.ReplaceAllString(text, "backup.to is not a valid URL")
+		text = strings.ReplaceAll(strings.ReplaceAll(text, c.Address, repoaddress.HidePasswords(c.Address)), password, "(secret)")
+	}
+	text = credentialsInURL.ReplaceAllString(text, "://")
 	for _, variable := range c.SecretEnv {
 		_, value, _ := strings.Cut(string(variable), "=")
 		for line := range strings.Lines(value) {

@@ -82,6 +82,10 @@ func TestErrorsHaveNoSecrets(t *testing.T) {
 	if err == nil || !strings.HasSuffix(err.Error(), "example.com/x refuses (secret)") || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("got %v", err)
 	}
+	c.Address = "rest:https://ann:hunter2/x@example.com/"
+	if got := c.withoutSecrets(`parse "https://ann:hunter2/x@example.com/": invalid port ":hunter2" after host`); strings.Contains(got, "hunter2") {
+		t.Errorf("an invalid address gives %q", got)
+	}
 	t.Setenv("PATH", t.TempDir())
 	if _, err := c.List(t.Context(), "shop"); !errors.Is(err, ErrNotInstalled) {
 		t.Errorf("without restic, got %v", err)
