@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
@@ -121,6 +122,7 @@ func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 		out.Status, out.MayUseUp = "failed", r.MayUseUp
 	default:
 		out.Node, out.Migrations = volume.HomeName, listMigrationCommands(p.v, r.Volumes)
+		out.GoBack = formatWayBack(p.v, r)
 		for _, path := range p.v.VolumeUsers(r.Volumes...) {
 			if t := p.v.Tree(tree.TreeName(path)); t.IsStoppedByOperator(path) || t.HasFailed(path) {
 				out.Down = append(out.Down, path)
@@ -128,6 +130,20 @@ func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 		}
 	}
 	return out
+}
+
+// formatWayBack returns the command that restores the last backup before a restore, or "" if there is no other backup to go to.
+func formatWayBack(v fsm.View, r fsm.Restore) string {
+	c, found := v.LastCopyBefore(r)
+	set, hasSet := v.BackupSetOf(c.Volume)
+	switch holder := v.Roster().Node(c.Node); {
+	case !found || c.At == r.At:
+	case holder != nil && holder.State == fsm.NodeAlive:
+		return cmdline.FormatRestore(c.Name())
+	case hasSet && set.Settings.To != "":
+		return cmdline.FormatWithFlags("volumes restore", []string{c.Volume}, "--at="+c.At.Time().Format(time.RFC3339))
+	}
+	return ""
 }
 
 // listMigrationCommands returns the commands that run again what may be a migration in the tree of restored volumes: a child

@@ -16,7 +16,7 @@ import (
 const TransferRestore TransferKind = "restore"
 
 // maxEndedRestores is how many restores are kept after their end, so that their requesters learn the result.
-// Up to maxKeptRestores stay until their KeptUntil.
+// Up to maxKeptRestores stay while they keep snapshots.
 const (
 	maxEndedRestores = 16
 	maxKeptRestores  = 256
@@ -49,6 +49,10 @@ type Restore struct {
 	MayUseUp bool `cbor:"14,keyasint,omitempty" level:"4"`
 	// KeptUntil is the cluster time until which the Snapshots do not expire.
 	KeptUntil time.Duration `cbor:"15,keyasint,omitempty" level:"4"`
+	// CommittedAt is when the restore has replaced the data. The last snapshots before that time do not expire until the
+	// cluster time PreviousKeptUntil.
+	CommittedAt       tree.WallTime `cbor:"16,keyasint,omitempty" level:"8"`
+	PreviousKeptUntil time.Duration `cbor:"17,keyasint,omitempty" level:"8"`
 }
 
 // beginRestore begins a restore on the given node. A restore that uses up its copies is on their node instead.
@@ -115,7 +119,7 @@ func (s *state) updateRestore(number uint64, change func(*Restore)) {
 	restores := slices.Clone(s.backups.Restores)
 	change(&restores[slices.IndexFunc(restores, func(r Restore) bool { return r.Number == number })])
 	isOver := func(r Restore) bool {
-		isKept := r.KeptUntil > s.clock && len(restores) <= maxKeptRestores
+		isKept := max(r.KeptUntil, r.PreviousKeptUntil) > s.clock && len(restores) <= maxKeptRestores
 		return r.Ended && len(r.ToStart) == 0 && r.Number != number && !isKept
 	}
 	for len(restores) > maxEndedRestores && slices.ContainsFunc(restores, isOver) {
@@ -187,6 +191,7 @@ func (s *state) commitRestore(t Transfer) {
 	}
 	s.updateRestore(r.Number, func(r *Restore) {
 		r.Ended = true
+		s.keepPreviousBackup(r)
 		s.keepBackupOf(r)
 		for _, path := range s.usersOfVolumes(t.Volumes) {
 			if s.trees[tree.TreeName(path)].HasFailed(path) {

@@ -19,7 +19,7 @@ import (
 // maxBackupCopies leaves as much room for the backups of removed volumes as for those of existing volumes.
 const maxBackupCopies = 2 * MaxVolumes
 
-// BackupCopy is the latest backup of one volume, or an older one that was restored. It belongs to the volume's ID, so it
+// BackupCopy is the latest backup of one volume, or an older one that a restore keeps. It belongs to the volume's ID, so it
 // outlasts the volume, and a later volume with the same name gets a copy of its own.
 type BackupCopy struct {
 	Volume   string `cbor:"1,keyasint"`
@@ -34,8 +34,10 @@ type BackupCopy struct {
 	// Bytes is the size of all volumes of the backup, and Paused is how long their users were frozen.
 	Bytes  int64         `cbor:"7,keyasint,omitempty"`
 	Paused time.Duration `cbor:"8,keyasint,omitempty"`
-	// KeptUntil is the cluster time until which no newer copy replaces this one. It is 0 unless a restore has read the copy.
+	// KeptUntil is the cluster time until which no newer copy replaces this one. It is 0 unless a restore keeps the copy.
 	KeptUntil time.Duration `cbor:"20,keyasint,omitempty" level:"4"`
+	// IsBeforeRestore is set if the copy is kept as the last one before a restore, and has not been restored since.
+	IsBeforeRestore bool `cbor:"21,keyasint,omitempty" level:"8"`
 }
 
 // Name returns the name by which an operator restores or removes the copy, such as shop/pgdata@17.
@@ -54,7 +56,7 @@ func (t backupTable) IsZero() bool { return len(t.Copies)+len(t.Jobs)+len(t.Rest
 
 // HasReplacedData reports whether the volume of a copy has been restored from another backup since the copy was made.
 func (c BackupCopy) HasReplacedData(volume Volume) bool {
-	if c.KeptUntil != 0 && c.At <= volume.RestoredFrom {
+	if c.KeptUntil != 0 && !c.IsBeforeRestore && c.At <= volume.RestoredFrom {
 		return false
 	}
 	return c.VolumeID == volume.ID && volume.RestoredFrom != 0 && c.Number < volume.Generation

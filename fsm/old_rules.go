@@ -57,6 +57,9 @@ const (
 	loginGrantLevel = 7
 	// restartTimeLevel brought Node.RestartedAt.
 	restartTimeLevel = 7
+
+	// previousBackupLevel keeps the last backup before a restore.
+	previousBackupLevel = 8
 )
 
 // oldRulesApply reports whether the state is below the newest level.
@@ -79,6 +82,8 @@ func (s *state) oldRulesLackKeptCertificates() bool { return s.level < keptCerti
 func (s *state) oldRulesLackKeptRuns() bool { return s.level < keepLevel }
 
 func (s *state) oldRulesLackKeptMigrations() bool { return s.level < keepMigrationsLevel }
+
+func (s *state) oldRulesLackPreviousBackups() bool { return s.level < previousBackupLevel }
 
 // renderErrorInFirstWording returns what level 0 stores as the answer to a request. err may be nil.
 func renderErrorInFirstWording(err error) string {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -28,6 +29,12 @@ type origin struct {
 func (v View) AwaitsNodeNamed(name string) bool {
 	_, found := slices.BinarySearch(v.s.origin.NodeNames, name)
 	return found && v.s.nodeByName(name) == nil
+}
+
+// HasRestoredStateOf reports whether a backup of another cluster was restored in this one, directly or by way of a third.
+// clusterID is the id that the other cluster had before any forced recovery.
+func (v View) HasRestoredStateOf(clusterID string) bool {
+	return slices.ContainsFunc(v.s.origin.Clusters, func(id string) bool { return id == clusterID || strings.HasPrefix(id, clusterID+".") })
 }
 
 // These limit the lists in origin. Beyond them, the oldest entries are dropped.

@@ -166,7 +166,7 @@ func decideBeginning(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.B
 func restsAfterRestore(v fsm.View, set fsm.BackupSet, wall tree.WallTime) bool {
 	volume, _ := v.Volume(set.Volumes[0])
 	c, _ := v.BackupOf(volume)
-	return volume.RestoredFrom != 0 && c.KeptUntil != 0 && wall.Time().Sub(tree.WallTime(volume.Since).Time()).Abs() < restAfterRestore
+	return volume.RestoredFrom != 0 && c.KeptUntil != 0 && !c.IsBeforeRestore && wall.Time().Sub(tree.WallTime(volume.Since).Time()).Abs() < restAfterRestore
 }
 
 // mayReplaceCopy is false for a while after a run has failed, unless the volumes have come to another node since.

@@ -163,3 +163,33 @@ func TestLimitOfKeptCopies(t *testing.T) {
 	c.expectRefusal(c.keepingRestoreCommand(c.copies()[32]), "volumes remove "+c.copies()[0].Name())
 	c.restoreAndKeep(c.copies()[0])
 }
+
+func TestLastBackupBeforeARestoreIsKept(t *testing.T) {
+	c := newBackupCluster(t, fmt.Sprintf(backupFile, "manual"), "n1")
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	c.request(backupPath)
+	c.complete("n1")
+	good := c.copies()[0]
+	c.restoreAndKeep(good)
+	c.complete("n1")
+	c.expectRefusal(restoreCommand(c.copies(), good.Number), "would also delete "+c.copies()[1].Name())
+	for i := 1; i <= 2; i++ {
+		previous := c.copies()[i]
+		c.restoreAndKeep(good)
+		c.complete("n1")
+		c.M.View(func(v fsm.View) {
+			r := v.Restores()[i]
+			if kept, found := v.LastCopyBefore(r); !found || kept.Number != previous.Number || r.PreviousKeptUntil < c.Clock+6*24*time.Hour {
+				t.Errorf("restore %+v keeps %+v, want %s", r, kept, previous.Name())
+			}
+		})
+	}
+	c.Clock += 23 * time.Hour
+	c.schedule()
+	if copies := c.copies(); len(copies) != 2*4 || !copies[1].HasReplacedData(c.volume("shop/pg")) {
+		t.Errorf("the copies are %+v, want the restored one, two with replaced data, and the latest", copies)
+	}
+	c.Clock += 2 * time.Hour
+	c.schedule()
+	c.expectCopies("shop/pg@n1 shop/wal@n1")
+}

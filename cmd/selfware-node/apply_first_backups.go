@@ -64,7 +64,7 @@ func compareBackups(previous, next tree.Spec, children []string) (added []addedB
 // printFirstBackups prints the commands that run added backups now. The cluster has their paths, which depend on the
 // instances and on shared volumes.
 //
-// After a backup of a new volume, `volumes restore` no longer chooses the data of an earlier volume with its name. So there
+// After a backup of a new volume, `volumes restore` no longer chooses the data of an earlier volume by itself. So there
 // is no command if --wait has found such data, and a caution as long as that is not known.
 func printFirstBackups(c *cli.Context, cl *client.Client, trees []string, added []addedBackup) {
 	if len(added) == 0 {

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,23 +15,51 @@ import (
 
 func TestChoiceOfABackup(t *testing.T) {
 	hour := func(n int) time.Time { return time.Date(2026, 11, 4, n, 0, 0, 500, time.UTC) }
-	all := []apitype.Backup{
-		{Name: "old", At: hour(1)},
-		{Name: "snapshot", At: hour(2)},
-		{Name: "copy", At: hour(2), Node: "n2"},
-		{Name: "unreachable", At: hour(3), Node: "n3", Fault: "its node is lost"},
-		{Name: "of-earlier-volume", At: hour(4), Earlier: true},
+	until := func(n int) backupChoice { return backupChoice{until: hour(n).Truncate(time.Second)} }
+	other := func(name string, at int, volume apitype.OtherVolume) []apitype.Backup {
+		return []apitype.Backup{{Name: name, At: hour(at), Earlier: true, Other: volume}}
 	}
-	for want, choice := range map[string]backupChoice{
-		"copy":              {},
-		"old":               {until: hour(1).Truncate(time.Second)},
-		"of-earlier-volume": {until: hour(5)},
-		"snapshot":          {name: "snapshot"},
-		"":                  {until: hour(0)},
+	own := []apitype.Backup{
+		{Name: "old", At: hour(6)},
+		{Name: "snapshot", At: hour(7)},
+		{Name: "copy", At: hour(7), Node: "n2"},
+		{Name: "unreachable", At: hour(8), Node: "n3", Fault: "its node is lost"},
+	}
+	lost := slices.Concat(other("monday", 1, apitype.OtherVolume{ID: "a"}), other("tuesday", 4, apitype.OtherVolume{ID: "a"}))
+	rehearsal := other("rehearsal", 3, apitype.OtherVolume{ID: "b", Created: hour(2)})
+	later := other("later", 5, apitype.OtherVolume{ID: "c", Later: true})
+	for i, test := range []struct {
+		all    []apitype.Backup
+		choice backupChoice
+		want   string // ends with ? for a refusal
+	}{
+		{own, backupChoice{}, "copy"},
+		{own, until(6), "old"},
+		{own, until(5), "?"},
+		{own, backupChoice{name: "snapshot"}, "snapshot"},
+		{slices.Concat(own, other("running", 9, apitype.OtherVolume{ID: "b"})), until(10), "copy"},
+		{slices.Concat(own, later), until(5), "later?"},
+		{slices.Concat(own, later), backupChoice{name: "later"}, "later"},
+		{slices.Concat(own, other("real", 1, apitype.OtherVolume{ID: "a", Rival: true})), backupChoice{}, "real copy?"},
+		{slices.Concat(own, lost), until(5), "tuesday"},
+		{lost, backupChoice{}, "tuesday"},
+		{slices.Concat(lost, rehearsal), backupChoice{}, "tuesday rehearsal?"},
+		{slices.Concat(lost, rehearsal), until(1), "monday"},
+		{slices.Concat(lost[1:], rehearsal), until(3), "rehearsal?"}, // the real backup of that time has expired
+		{other("of-old-node", 1, apitype.OtherVolume{}), backupChoice{}, "of-old-node?"},
 	} {
-		if got, found := choice.pick(all); got.Name != want || found != (want != "") {
-			t.Errorf("%+v picks %q, want %q", choice, got.Name, want)
+		candidates, isClear := test.choice.listCandidates(test.all)
+		var names []string
+		for _, b := range candidates {
+			names = append(names, b.Name)
 		}
+		if got := strings.Join(names, " ") + map[bool]string{false: "?"}[isClear]; got != test.want {
+			t.Errorf("case %d gives %q, want %q", i, got, test.want)
+		}
+	}
+	err := backupChoice{volume: "shop/data", into: "staging"}.refuseToGuess([]apitype.Backup{{Name: "shop/data@3f2a9c1d"}})
+	if !strings.Contains(err.Error(), "selfware-node volumes restore shop/data@3f2a9c1d --into staging\n") {
+		t.Errorf("the refusal is %v", err)
 	}
 }
 

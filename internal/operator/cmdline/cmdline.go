@@ -29,6 +29,12 @@ func FormatWithFlags(command string, args []string, flags ...string) string {
 	return strings.Join(slices.Concat(start, argWords, flagWords), " ")
 }
 
+// FormatRestore returns the line that restores the backup with a name, such as shop/data@17. It leaves the @ unquoted.
+func FormatRestore(backup string, flags ...string) string {
+	volume, id, _ := strings.Cut(backup, "@")
+	return FormatWithFlags("volumes restore "+Quote(volume)+"@"+Quote(id), nil, flags...)
+}
+
 func formatFlag(flag string) string {
 	name, value, hasValue := strings.Cut(flag, "=")
 	switch {

@@ -104,7 +104,7 @@ func (t *term) keepOrStartSearch(current, wanted *backupSearch) *backupSearch {
 		if current.set.Settings == wanted.set.Settings && current.repositoryID == wanted.repositoryID && isSameSlice(current.secrets, wanted.secrets) {
 			return current
 		}
-		if known := current.result.Load(); known == nil || known.Name != "" {
+		if known := current.result.Load(); known == nil || len(known.Candidates) > 0 {
 			wanted.result.Store(known)
 		}
 	}
@@ -120,7 +120,7 @@ func (t *term) repeatSearch(ctx context.Context, search *backupSearch) {
 		found, err := t.findEarlierBackup(ctx, search)
 		if err == nil {
 			search.result.Store(found)
-		} else if known := search.result.Load(); known != nil && known.Name == "" {
+		} else if known := search.result.Load(); known != nil && len(known.Candidates) == 0 {
 			search.result.Store(&volumestatus.EarlierBackup{Volume: known.Volume, Fault: err.Error()})
 		}
 		if search.result.Load() == nil || !wait.Sleep(ctx, delay) {
@@ -129,7 +129,7 @@ func (t *term) repeatSearch(ctx context.Context, search *backupSearch) {
 	}
 }
 
-// findEarlierBackup returns the newest snapshot of an earlier volume, or nil.
+// findEarlierBackup returns the snapshots of earlier volumes for the first new volume that has any, or nil.
 func (t *term) findEarlierBackup(ctx context.Context, search *backupSearch) (*volumestatus.EarlierBackup, error) {
 	select {
 	case t.searches.slots <- struct{}{}:
@@ -142,17 +142,29 @@ func (t *term) findEarlierBackup(ctx context.Context, search *backupSearch) (*vo
 	repository, nodes := t.c.findRepositoryReaders(search.set.Settings)
 	repository.MayBeMissing = true
 	backups, err := t.c.listSnapshotsOn(ctx, nodes, search.volumes[0].Name, repository)
-	earlier := slices.DeleteFunc(slices.Concat(backups...), func(s restic.Snapshot) bool {
-		return !slices.ContainsFunc(search.volumes, func(v fsm.Volume) bool { return v.Name == s.Volume && t.c.IdentityOf(v) != s.Identity })
-	})
-	if len(earlier) == 0 {
-		return nil, err
+	for _, volume := range search.volumes {
+		snapshots := slices.DeleteFunc(slices.Concat(backups...), func(s restic.Snapshot) bool { return s.Volume != volume.Name })
+		if candidates := listCandidates(snapshots, t.c.FindOtherVolumes(volume.Name, snapshots)); len(candidates) > 0 {
+			return &volumestatus.EarlierBackup{Volume: volume.Name, Candidates: candidates}, nil
+		}
 	}
-	slices.Reverse(earlier)
-	newest := earlier[0]
-	found := &volumestatus.EarlierBackup{Volume: newest.Volume, Name: newest.Name(), At: newest.At, Bytes: newest.Bytes}
-	if i := slices.IndexFunc(earlier, func(s restic.Snapshot) bool { return s.Volume == newest.Volume && s.Identity != newest.Identity }); i >= 0 {
-		found.Rival = earlier[i].Name()
+	return nil, err
+}
+
+// listCandidates returns the last snapshot of each earlier volume, in the order of their first snapshots.
+func listCandidates(oldestFirst []restic.Snapshot, others map[string]OtherVolume) (candidates []volumestatus.Candidate) {
+	var ids []string
+	last := make(map[string]volumestatus.Candidate)
+	for _, s := range oldestFirst {
+		if other, isOther := others[s.Identity]; isOther && !other.IsLater {
+			if !slices.Contains(ids, other.ID) {
+				ids = append(ids, other.ID)
+			}
+			last[other.ID] = volumestatus.Candidate{Name: s.Name(), At: s.At, Bytes: s.Bytes, Created: other.Created}
+		}
 	}
-	return found, nil
+	for _, id := range ids {
+		candidates = append(candidates, last[id])
+	}
+	return candidates
 }

@@ -19,3 +19,13 @@ func TestRestoredSnapshotDoesNotExpire(t *testing.T) {
 		t.Errorf("the snapshots %q expire, want only 1", got)
 	}
 }
+
+func TestLastSnapshotBeforeEachRestoreIsKept(t *testing.T) {
+	half := snapshotAt(7*day, "new")
+	half.Volumes = 2
+	existing := []Snapshot{snapshotAt(9*day, "new"), snapshotAt(8*day, "new"), half, snapshotAt(6*day, "rehearsal"), snapshotAt(4*day, "new"), snapshotAt(day, "new")}
+	restores := []tree.WallTime{snapshotAt(10*day, "").At, snapshotAt(5*day, "").At, snapshotAt(3*day, "").At}
+	if got := findLastBefore(existing, []Source{{Snapshot: snapshotAt(0, "new")}}, restores); !slices.Equal(got, []string{existing[1].ID, existing[4].ID}) {
+		t.Errorf("the snapshots %q are kept", got)
+	}
+}

@@ -49,6 +49,13 @@ func VolumeIdentity(clusterID string, id uint64, created tree.WallTime) string {
 	return fmt.Sprintf("%s-%d", NameInCluster(clusterID, id), created)
 }
 
+// SplitIdentity is the reverse of VolumeIdentity.
+func (s Snapshot) SplitIdentity() (clusterID string, id uint64, created tree.WallTime) {
+	clusterID = s.Backup[:max(0, strings.LastIndexByte(s.Backup, '-'))]
+	_, _ = fmt.Sscanf(strings.TrimPrefix(s.Identity, clusterID), "-%d-%d", &id, &created) // created may be missing
+	return clusterID, id, created
+}
+
 // NameInCluster returns the Backup for the number of a backup.
 func NameInCluster(clusterID string, number uint64) string {
 	return clusterID + "-" + strconv.FormatUint(number, 10)

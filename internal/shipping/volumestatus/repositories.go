@@ -47,14 +47,19 @@ func SortedRuns(runs []tree.JobRun) []tree.JobRun {
 // EarlierBackup is the result of a search for the snapshots of an earlier volume that had the name of a new volume.
 type EarlierBackup struct {
 	Volume string `json:"volume"`
-	// Name, At and Bytes describe the newest such snapshot. They are zero until the repository has answered.
-	Name  string        `json:"name,omitempty"`
-	At    tree.WallTime `json:"at,omitempty"`
-	Bytes int64         `json:"bytes,omitempty"`
-	// Rival names the newest snapshot of a second earlier volume with that name, such as one in a cluster for rehearsals.
-	Rival string `json:"rival,omitempty"`
+	// Candidates has the last snapshot of each earlier volume. It is empty until the repository has answered.
+	Candidates []Candidate `json:"candidates,omitempty"`
 	// Fault says why the repository could not be read.
 	Fault string `json:"fault,omitempty"`
+}
+
+// Candidate is the last snapshot of an earlier volume.
+type Candidate struct {
+	Name  string        `json:"name"`
+	At    tree.WallTime `json:"at"`
+	Bytes int64         `json:"bytes,omitempty"`
+	// Created is when that volume was created, or 0 if that is not known.
+	Created tree.WallTime `json:"created,omitempty"`
 }
 
 // newVolumeAge is how long a volume counts as new.

@@ -173,7 +173,7 @@ func (tr *trial) waitForCopy() (backup apitype.Backup) {
 		if err != nil {
 			return err
 		}
-		list.Backups = list.Backups[max(0, len(list.Backups)-1):] // the older ones are kept after their restores
+		list.Backups = list.Backups[max(0, len(list.Backups)-1):] // the older ones are kept after restores
 		if len(list.Backups) != 1 || list.Backups[0].Fault != "" || list.Backups[0].Node == home || list.Jobs[0].Runs[0].Ended.IsZero() {
 			return fmt.Errorf("the volume is on %s, and has %+v", home, list)
 		}
