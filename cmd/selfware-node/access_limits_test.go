@@ -142,15 +142,17 @@ func TestLockNamesEverythingToChange(t *testing.T) {
 	l.run(t, "apply "+writeProcessProject(t, l, ""))
 	l.expectWithInput(t, 0, "name: blog\nchildren: [{id: a, run: sleep 99, env: {A: {encrypt: hunter2}}}]", "apply -")
 	l.expectWithInput(t, 0, "name: blog\nchildren: [{id: a, run: sleep 99}]", "apply -")
-	l.expectWithInput(t, 0, "name: plain\nchildren: [{id: a, run: sleep 99}]", "apply -")
+	l.expectWithInput(t, 0, "name: plain\nchildren: [{id: a, run: sleep 99, volumes: a, backup: {schedule: manual, to: "+t.TempDir()+", env: {RESTIC_PASSWORD: x}}}]", "apply -")
 	l.expectWithInput(t, 0, "", "secret set shop/a=key shop/b=key shop/c=key shop/d=key shop/e=key shop/f=key", "shop/f begins with a byte order mark")
 	l.expectWithInput(t, 0, "http://127.0.0.1:9/hunter2", "notify set --format json --dashboard https://ui.test")
 	l.expectWithInput(t, 0, "http://127.0.0.1:9/hunter2", "notify heartbeat")
 	l.expectWithInput(t, 0, "hunter2A", "urls set --acme https://127.0.0.1:9/directory --eab-key-id first --eab-key-file -")
 	l.run(t, "recovery-code")
+	l.expect(t, "recovery-code", 1, `stays valid.*recovery-code --replace`)
+	l.run(t, "recovery-code --replace")
 
 	r := l.expectWithInput(t, 0, "", "lock", "shop/e, shop/f\n", "  shop/web: DB_PASSWORD\n", "  blog: only in previous revisions\n", "The key first for",
-		"other names in .env", "Secrets that were removed lately", "does not protect tree files")
+		"other names in .env", "Secrets that were removed lately", "does not protect tree files", "use a new repository")
 	if strings.Contains(r.out+r.err, "hunter2") || strings.Contains(r.out, "plain") || strings.Contains(r.err, "warning") {
 		t.Errorf("lock prints too much:\n%s%s", r.out, r.err)
 	}
