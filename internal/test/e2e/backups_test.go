@@ -190,11 +190,12 @@ func TestNewVolumeNamesTheBackupsOfTwoEarlierVolumes(t *testing.T) {
 		c.run("delete", "shop", "--purge", "--yes")
 	}
 	c.Apply(file)
-	var rival []string
-	poll.Until(t, "the name of the other backup", func() bool {
-		rival = regexp.MustCompile(`you\s+may\s+want\s+(shop/data@\w+)`).FindStringSubmatch(c.run("status"))
-		return rival != nil
+	var offered [][]string
+	poll.Until(t, "a command for each earlier volume", func() bool {
+		offered = regexp.MustCompile(`volumes restore (shop/data@\w+)`).FindAllStringSubmatch(c.run("status"), -1)
+		return len(offered) == 2
 	})
-	c.run("volumes", "restore", rival[1], "--yes")
+	c.refuses(offered[0][0], "volumes", "restore", counterVolume, "--yes", "--data", c.Nodes[0].Dir)
+	c.run("volumes", "restore", offered[0][1], "--yes")
 	c.expect("production", "volumes", "export", counterVolume)
 }
