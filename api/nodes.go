@@ -103,7 +103,7 @@ func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]apitype.Leaving, 
 		}
 		c, found := p.v.Tree(tree.TreeName(l.Path)).Find(l.Path)
 		one := apitype.Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays, HasVolumes: len(p.v.VolumesByPath()[l.Path]) > 0}
-		one.Pinned = found && c.Spec().Stays && !one.HasVolumes
+		one.Pinned = found && c.Spec().Stays && (c.Spec().IsPinned() || !one.HasVolumes)
 		all = append(all, one)
 	}
 	return all, nil

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"runtime"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/process/priority"
@@ -194,7 +196,7 @@ func (s *Server) predictRefusal(next *tree.Spec, others map[string]*tree.Spec) (
 		return "refused: " + err.Error()
 	}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		if err := v.Refusal(next, others); err != nil {
+		if err := cmp.Or(v.Refusal(next, others), decide.CheckPins(v, next)); err != nil {
 			refusal = err.Error()
 		}
 	})

@@ -22,6 +22,9 @@ func (p *planner) chooseNode(req tree.Request, fit []int) (best int, why string)
 		return fit[0], "the node that was asked for"
 	}
 	if i, rank := p.firstPreferredNode(req.Placement.Nodes, fit); i >= 0 {
+		if req.Pinned {
+			return i, "it is pinned to this node"
+		}
 		return i, fmt.Sprintf("preferred node %d of %d", rank+1, len(req.Placement.Nodes))
 	}
 	if req.Last != "" && !slices.Contains(req.Avoid, req.Last) {

@@ -12,6 +12,7 @@ import (
 // companionQueries returns the queries for the companions of a request.
 func (p *planner) companionQueries(req tree.Request) (queries []query) {
 	for _, other := range req.With {
+		other.Pinned = other.Pinned && req.Only == "" // an operator moves the whole group
 		q := p.newQuery(other)
 		q.needs = slices.Sorted(maps.Keys(other.Placement.Needs))
 		queries = append(queries, q)

@@ -234,6 +234,10 @@ func mayRun(req tree.Request, n Node, in Input) bool {
 	if label := n.Labels[tree.EmbeddedLabel]; req.Func == "" && label != "" || req.Func != "" && n.Labels["func:"+req.Func] == "" {
 		return false
 	}
+	isNamed := slices.Contains(req.Placement.Nodes, n.ID) || slices.Contains(req.Placement.Nodes, n.Name)
+	if req.Pinned && req.Only+req.Home == "" && !isNamed {
+		return false
+	}
 	room := func(ask, capacity, used int64) bool { return ask == 0 || capacity == 0 || used+ask <= capacity }
 	return n.Eligible &&
 		(req.Home == "" || req.Home == n.ID) &&
@@ -337,6 +341,7 @@ func drawRequest(t *rapid.T, i int) tree.Request {
 		Last:  rapid.SampledFrom(append([]string{""}, nodeIDs...)).Draw(t, "last"),
 		Avoid: rapid.SliceOfN(drawnNode, 0, 3).Draw(t, "avoid"),
 	}
+	req.Pinned = len(req.Placement.Nodes) > 0 && rapid.IntRange(0, 3).Draw(t, "pinned") == 0
 	if rapid.IntRange(0, 9).Draw(t, "operator") == 0 {
 		req.Only = drawnNode.Draw(t, "only")
 	}

@@ -67,7 +67,6 @@ var notForJobs = [][2]string{
 	{"significant", "it never ends for good"},
 	{"on_exhausted", "after a failed run it waits for its next time"},
 	{"escalate_on", "its failure never stops its siblings"},
-	{"move_after", "only move_on repeats a run on another node"},
 	{"watch_files", "each run reads its files again"},
 }
 
@@ -86,6 +85,11 @@ func checkJob(r *reader, n *node, d *draft) {
 		if p, given := n.get(no[0]); given {
 			r.addError(p.key, "leave it out", "a job cannot have %s: %s", no[0], no[1])
 		}
+	}
+	if p, given := n.get("move_after"); given && !d.spec.Stays {
+		r.addError(p.key, "leave it out", "a job cannot have move_after: only move_on repeats a run on another node")
+	} else if given && len(d.spec.Placement.Nodes) == 0 {
+		r.addError(p.key, "add nodes: [NAME]", "a job with move_after: never needs nodes, which says where its runs start")
 	}
 	if _, given := n.get("restart_type"); !given {
 		d.spec.RestartType = d.defaultRestartType()

@@ -148,6 +148,11 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 			f.addRemedies(Remedy{Text: "Move it to the node that has its files now", Command: move})
 			return
 		}
+		if c.Spec().IsPinned() && (c.Node() == "" || c.Spec().Job != nil) {
+			f.singular, f.plural = "waits for its node", "wait for their node"
+			f.addRemedies(seeWhyRemedy(c.Path()), editTreeRemedy("If its data is on another node, name that node in nodes", w.name))
+			return
+		}
 		if hasVolumes(c.Spec()) && !c.PerNode() && w.countMissingVolumes(c.Path()) == 0 {
 			f.addRemedies(seeWhyRemedy(c.Path()), actionRemedy("Move it to another node, with its data", "move", c.Path()))
 			return
@@ -163,7 +168,7 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 // isBoundToRemovedNode reports whether a worker with move_after: never waits for a node that cannot
 // return, because the node has left or belongs to the cluster that the state was restored from.
 func (w *treeWalk) isBoundToRemovedNode(c supervisor.Inspected) bool {
-	if !c.Spec().Stays || hasVolumes(c.Spec()) || c.PerNode() || c.Node() == "" {
+	if !c.Spec().Stays || c.Spec().Job != nil || hasVolumes(c.Spec()) || c.PerNode() || c.Node() == "" {
 		return false
 	}
 	n, err := w.v.Node(c.Node())

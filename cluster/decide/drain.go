@@ -193,7 +193,7 @@ func Leavers(v fsm.View, node string) []Leaving {
 	}
 	workers = append(workers, evictable...)
 	for i, r := range workers {
-		workers[i].Stays = r.Stays && !hasVolume(r) // its volumes move with it
+		workers[i].Stays = r.Stays && (r.Pinned || !hasVolume(r)) // otherwise its volumes move with it
 	}
 	in := placementInput(v, v.Clock())
 	in.Nodes = slices.DeleteFunc(in.Nodes, func(n placement.Node) bool { return n.ID == node })

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/tree"
@@ -236,7 +237,7 @@ func nextMoveAttempt(f *fsm.MoveFailure) time.Duration {
 }
 
 // movesOffDrainedNodes returns the moves that would empty the drained nodes, without their targets. The volumes of one
-// worker or group move together. Those of each_node instances and of paused workers stay.
+// worker or group move together. Those of each_node instances and of pinned or paused workers stay.
 func movesOffDrainedNodes(v fsm.View) (moves []fsm.Transfer) {
 	together := make(map[string]*fsm.Transfer) // by node, and worker or unused volume
 	for _, volume := range v.Volumes() {
@@ -271,7 +272,7 @@ func movesOffDrainedNodes(v fsm.View) (moves []fsm.Transfer) {
 // mayLeaveWithVolumes reports whether a drain may begin to move the volumes of a worker.
 func mayLeaveWithVolumes(v fsm.View, path string) bool {
 	worker, found := v.Tree(tree.TreeName(path)).Find(path)
-	return found && !worker.PerNode() && worker.Paused() == nil && !slices.ContainsFunc(v.VolumesByPath()[path], func(name string) bool {
+	return found && !worker.PerNode() && !worker.Spec().IsPinned() && worker.Paused() == nil && !slices.ContainsFunc(v.VolumesByPath()[path], func(name string) bool {
 		_, busy := v.TransferOf(name)
 		return busy
 	})
@@ -360,6 +361,9 @@ func WhyVolumeStays(v fsm.View, name string) string {
 	for _, path := range usersMovingWith(v, name) {
 		if worker, found := v.Tree(tree.TreeName(path)).Find(path); found && worker.Paused() != nil {
 			return worker.Paused().String()
+		}
+		if isPinnedWorker(v, path) {
+			return path + " has move_after: never and nodes, so only `" + cmdline.FormatWithFlags("move", []string{path}, "--to=NODE") + "` moves it"
 		}
 	}
 	if why := whyGroupCannotStop(v, v.VolumeGroup(name)); why != "" {
