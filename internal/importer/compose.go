@@ -276,6 +276,7 @@ func (s *composeService) convertToChild() {
 	s.convertHealthcheck()
 	s.convertRestartPolicy()
 	s.convertPlacement()
+	s.noteMountedData()
 	if s.c.hasImage() {
 		s.noteRemainingKeysOfImage()
 		s.c.escapeVariables()

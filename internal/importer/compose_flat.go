@@ -82,7 +82,7 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 	}
 	if err == nil {
 		p.pullsImages = o.Pull
-		err = p.convertToFlatTree()
+		err = p.convertToFlatTree(o.FindLocalNode)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot use %s:\n  %s", textutil.BlankUnprintable(path), strings.ReplaceAll(err.Error(), "\n", "\n  "))
@@ -150,7 +150,7 @@ func (p *composeProject) planData() (*composedata.Plan, error) {
 	return composedata.New(p.Project, p.src.dir)
 }
 
-func (p *composeProject) convertToFlatTree() (err error) {
+func (p *composeProject) convertToFlatTree(findNode func() (string, error)) (err error) {
 	if err := cmp.Or(p.convertServices(), p.src.checkSizeLimits()); err != nil {
 		return err
 	}
@@ -164,6 +164,7 @@ func (p *composeProject) convertToFlatTree() (err error) {
 			s.writeStartConditions()
 			s.writeEncryptedValues()
 			s.applyExtension()
+			s.pinFlatService(findNode)
 		}
 	}
 	p.flat.Warnings = append(p.flat.Warnings, p.d.warnings...)

@@ -95,7 +95,7 @@ var workingImageCases = []imageCase{
 	{"image: redis, tmpfs: /data", "", "scratch: - /data", "volumes"},
 
 	{"depends_on: [b]", "b: {image: b}", "children: - id: b", "strategy"},
-	{"depends_on: [b]", "b: {command: db}", "- id: stage-2", "stage-3"},
+	{"depends_on: [b]", "b: {working_dir: /, command: db}", "- id: stage-2", "stage-3"},
 	{"depends_on: {b: {condition: service_healthy}}", "b: {image: b, command: c}, c: {image: c}", "expose: inside - id: stage-2", "stage-3"},
 	{"depends_on: {b: {condition: service_healthy}}", "b: {image: b}", "The HEALTHCHECK of an image is not used", "readiness:"},
 }

@@ -116,6 +116,9 @@ type child struct {
 	composeEnvFiles bool       // its env files have the syntax of Compose
 	anyRetryDelay   bool       // it is restarted for ever, and the source does not say after what delay
 	hosts           []hostName // further host names of a child with an image
+	runsInDocker    bool       // its program is docker compose, so only the mounts of its service can have data
+	dataFolders     []string   // the source says that these folders of the machine have its data
+	machinePaths    []string   // further paths of the machine that it uses, and that its keys may not show
 	// The restart policy that the child needs from its supervisor; zero for the default.
 	backoff tree.Backoff
 	window  time.Duration

@@ -48,7 +48,7 @@ func TestFiles(t *testing.T) {
 			if d.Cmd == "write" {
 				return ""
 			}
-			var o Options
+			o := Options{Node: "n1"}
 			d.MaybeScanArgs(t, "env", &o.Env)
 			d.MaybeScanArgs(t, "edition", &o.Edition)
 			data, err := os.ReadFile(Locate(path))

@@ -24,6 +24,9 @@ type Options struct {
 	FetchRunning func(name string) (tree.Spec, error)
 	// FetchIsProject, if it is set, reports whether the cluster says that this running tree is a Compose project.
 	FetchIsProject func(name string) (bool, error)
+	// FindLocalNode returns the name of the node that has the folders of this machine, or says why that is not known. If it is nil,
+	// the host name is used.
+	FindLocalNode func() (string, error)
 }
 
 // Project is a Compose project with its tree.
