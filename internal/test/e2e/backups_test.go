@@ -125,7 +125,7 @@ func TestRestoreIsRehearsed(t *testing.T) {
 	c.Apply(fmt.Sprintf(file, "staging", reader, "pg", ""))
 	poll.Until(t, "the data", func() bool { return c.readShared("written") != "" })
 	c.backUp()
-	c.Apply(fmt.Sprintf(file, "shop", "exec sleep 1000", "renamed", backup))
+	c.Submit(fmt.Sprintf(file, "shop", "exec sleep 1000", "renamed", backup), "--wait", "--yes")
 
 	var list apitype.Backups
 	if err := json.Unmarshal([]byte(c.run("volumes", "backups", counterVolume, "--json")), &list); err != nil || len(list.Backups) != 2 {
