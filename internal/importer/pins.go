@@ -129,7 +129,7 @@ func (c *child) findData(files envFiles) (data, maybe []string) {
 	}
 	for _, account := range c.textsOfKey("user") {
 		home, _ := lookupHomeDir(account)
-		data = append(data, findPathsBelow(dataRoots, home)...)
+		data = append(data, findPathsBelow("var/lib", home)...) // stock accounts such as mail have their homes in the other roots
 	}
 	return data, maybe
 }
