@@ -43,7 +43,7 @@ func TestChangedFirstContentIsARisk(t *testing.T) {
 	writeMany("new", "1")
 	w.write("media/empty/.gitkeep", nil)
 	risks, warnings := review(shop)
-	wantWords(t, risks, "the changes to ./conf,", "`mounts: {/conf: ./conf}`", "volumes remove shop/conf")
+	wantWords(t, risks, "the changes to ./conf,", "if the program writes", "`mounts: {/conf: ./conf}`", "volumes remove shop/conf")
 	wantWords(t, warnings, "does not get ./media/new/000, ", "91 more files")
 	if strings.Contains(risks, "./media") {
 		t.Errorf("new files are a risk: %s", risks)

@@ -48,7 +48,7 @@ func importComposeVolumes(c *cli.Context, cl *client.Client) error {
 	}
 	if len(existing) > 0 && !c.Bool("replace") {
 		return fmt.Errorf("nothing was copied, because the cluster already has %s; to replace that data, stop the tree and add --replace; "+
-			"to copy only one volume, name it, as in %s/VOLUME", shortList(existing), treeName)
+			"to copy another volume, name it, as in %s/VOLUME", shortList(existing), treeName)
 	}
 	for _, empty := range found.Empty {
 		fmt.Fprintln(c.App.ErrWriter, show.Clean(fmt.Sprintf("Nothing to copy for %s/%s: %s.", treeName, empty.Volume, empty.Why)))

@@ -67,6 +67,7 @@ func TestVolumesThatMustExist(t *testing.T) {
 		want string
 	}{
 		"external":          {mountCase{services: external, existing: "blog/ext shop/ext2"}, "`selfware-node volumes import shop --compose"},
+		"beside a volume":   {mountCase{services: mounting("a", "'ext:/e', 'own:/o'"), existing: "shop/own"}, "import shop/ext FILE --node n2`"},
 		"imported":          {mountCase{services: external, existing: "shop/ext"}, ""},
 		"removed meanwhile": {mountCase{running: external, services: external}, "import shop/ext --compose"},
 		"untracked file":    {mountCase{services: file}, `"./acme.json" is data`},

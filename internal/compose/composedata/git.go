@@ -2,7 +2,11 @@ package composedata
 
 import (
 	"bytes"
+	"crypto/sha1"
+	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
+	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -23,10 +27,13 @@ type gitIndex struct {
 	dir          string
 	files        []string // relative to dir, sorted, and without placeholders
 	placeholders []string // in the same form
+	// databases has the object id of each of files that is named like a database.
+	databases map[string][]byte
 }
 
-func newGitIndex(dir string, names []string) *gitIndex {
-	index := &gitIndex{dir: dir}
+func newGitIndex(dir string, indexFile []byte) *gitIndex {
+	names, databases := parseIndex(indexFile)
+	index := &gitIndex{dir: dir, databases: databases}
 	for _, name := range names {
 		if isPlaceholder(path.Base(name)) {
 			index.placeholders = append(index.placeholders, name)
@@ -52,6 +59,26 @@ func (g gitIndexes) tracksAny(name string) bool {
 	relative := strings.TrimPrefix(name, index.dir+"/")
 	_, isFile := slices.BinarySearch(index.files, relative)
 	return isFile || hasPathInside(index.files, relative)
+}
+
+// isChangedDatabase reports whether a file is a tracked database whose content is not what git has. name is as for tracksAny.
+func (g gitIndexes) isChangedDatabase(name string) bool {
+	index := g.findIndex(name)
+	id := index.databases[strings.TrimPrefix(name, index.dir+"/")]
+	info, err := os.Lstat(name)
+	if id == nil || err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	sum := sha1.New()
+	if len(id) == sha256.Size {
+		sum = sha256.New()
+	}
+	fmt.Fprintf(sum, "blob %d\x00", info.Size())
+	if f, err := os.Open(name); err == nil { // a file that cannot be read counts as changed
+		defer f.Close()
+		_, _ = io.Copy(sum, f)
+	}
+	return !bytes.Equal(sum.Sum(nil), id)
 }
 
 // NewTrackedCheck returns a function that reports whether git tracks a file. It reads each repository once.
@@ -87,7 +114,7 @@ func (g gitIndexes) findIndex(name string) *gitIndex {
 		if !filepath.IsAbs(gitDir) {
 			gitDir = filepath.Join(name, gitDir)
 		}
-		g[name] = newGitIndex(name, parseIndex(readRegularFile(filepath.Join(gitDir, "index"))))
+		g[name] = newGitIndex(name, readRegularFile(filepath.Join(gitDir, "index")))
 	}
 	return g[name]
 }
@@ -101,18 +128,19 @@ func readRegularFile(name string) []byte {
 	return data
 }
 
-// parseIndex returns the sorted names in an index, or nil if the index is damaged.
-func parseIndex(index []byte) []string {
+// parseIndex returns the sorted names in an index, or nil if the index is damaged. databases is as in gitIndex.
+func parseIndex(index []byte) (files []string, databases map[string][]byte) {
 	for _, hashSize := range []int{20, 32} { // the index does not say whether the repository uses SHA-1 or SHA-256
-		if files, ok := parseIndexEntries(index, hashSize); ok {
+		databases = make(map[string][]byte)
+		if files, ok := parseIndexEntries(index, hashSize, databases); ok {
 			slices.Sort(files)
-			return files
+			return files, databases
 		}
 	}
-	return nil
+	return nil, nil
 }
 
-func parseIndexEntries(index []byte, hashSize int) (files []string, ok bool) {
+func parseIndexEntries(index []byte, hashSize int, databases map[string][]byte) (files []string, ok bool) {
 	const headerSize, statSize, hasMoreFlags, lengthMask = 12, 40, 0x4000, 0xfff
 	if len(index) < headerSize || string(index[:4]) != "DIRC" {
 		return nil, false
@@ -143,6 +171,9 @@ func parseIndexEntries(index []byte, hashSize int) (files []string, ok bool) {
 		}
 		if previous == "" || len(previous) != int(flags&lengthMask) || end > len(rest) {
 			return nil, false
+		}
+		if isDatabaseName(path.Ext(previous)) {
+			databases[previous] = slices.Clone(rest[statSize : statSize+hashSize])
 		}
 		files, rest = append(files, previous), rest[end:]
 	}

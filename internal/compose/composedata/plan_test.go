@@ -161,11 +161,11 @@ func TestEveryFormatOfGitsIndex(t *testing.T) {
 			t.Fatalf("%v: %s", err, output)
 		}
 		index := readRegularFile(filepath.Join(dir, ".git/index"))
-		if got := parseIndex(index); !slices.Equal(got, files) {
+		if got, _ := parseIndex(index); !slices.Equal(got, files) {
 			t.Errorf("%s: got %q", script, got)
 		}
 		for size := range 200 {
-			if got := parseIndex(index[:size]); got != nil {
+			if got, _ := parseIndex(index[:size]); got != nil {
 				t.Errorf("%s: the first %d bytes give %q", script, size, got)
 			}
 		}

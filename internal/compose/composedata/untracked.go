@@ -20,7 +20,9 @@ func (pl *planner) findUntrackedFile(v *Volume) (found string) {
 			return fs.SkipDir
 		case entry.IsDir(), isElsewhere, entry.Type()&fs.ModeSocket != 0:
 			return nil
-		case isPlaceholder(entry.Name()), entry.Name() == ".DS_Store", pl.git.tracksAny(name):
+		case isPlaceholder(entry.Name()), entry.Name() == ".DS_Store":
+			return nil
+		case pl.git.tracksAny(name) && !pl.git.isChangedDatabase(name): // first content may leave a database out
 			return nil
 		}
 		found = v.Path + name[len(top):]

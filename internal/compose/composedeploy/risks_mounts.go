@@ -49,12 +49,7 @@ func (p *Project) adviseMovingDatabase(id string, m composedata.Mount) string {
 	for n := 2; slices.Contains(listVolumes(p.Tree), volume) || p.isInCluster(volume); n++ {
 		volume = fmt.Sprint("dbdata", n)
 	}
-	var flags []string
-	for _, v := range ProgramsByService(p.Tree)[id].Volumes { // the volumes of a service must be on one node
-		if i := p.findInCluster(v.Name); i >= 0 {
-			flags = []string{"--node=" + p.existing[i].Node}
-		}
-	}
+	flags := p.listNodeFlagsOfProgram(ProgramsByService(p.Tree)[id])
 	script := fmt.Sprintf("cd %s && tar -cf - ./%s*", cmdline.Quote(path.Dir(m.Target)), cmdline.Quote(path.Base(m.Target)))
 	return fmt.Sprintf("copy it while %s runs but does not write, with `%s -- sh -c %s | %s`; then replace its mount by `%s:/%[5]s`, add "+
 		"`volumes: {%[5]s: {}}` to the top of the file, let the program open %q, and deploy once with --yes",

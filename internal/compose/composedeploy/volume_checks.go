@@ -61,7 +61,7 @@ func (p *Project) checkUnusedVolumes() error {
 	}
 	return fmt.Errorf("cannot apply %s: the data in the volume %s would be left unused, while %s would start empty\n"+
 		"to keep the data, add `services: {%s: {volumes: [\"%s:%s\"]}}` to %s\n"+
-		"to start empty, keep the old data mounted for one deploy: add `%s` to %[7]s, apply, and then remove it again",
+		"to start empty, keep the old data mounted for one deploy: add `%s` to %[7]s, apply, and then remove it again with --yes",
 		p.Tree.Name, textutil.AndList(unused), textutil.AndList(created), service, unused[0], target, compose.ClusterFile,
 		p.formatSpareMounts(unused, created[0]))
 }
@@ -72,10 +72,29 @@ func (p *Project) listMissingExternalVolumes() (lines []string) {
 			name := p.Tree.Name + "/" + v.Name
 			lines = append(lines, fmt.Sprintf("the volume %q is external, but the cluster has no volume %s; copy it from Docker with `%s`, "+
 				"or from a tar archive with `%s`; to start empty, remove `external`",
-				v.DockerName, name, p.formatImportCommand(v), cmdline.Format("volumes import", name, "FILE")))
+				v.DockerName, name, p.formatImportCommand(v), cmdline.FormatWithFlags("volumes import", []string{name, "FILE"}, p.listNodeFlags(v.Name)...)))
 		}
 	}
 	return lines
+}
+
+// listNodeFlags returns the flag of an import that puts a volume on the node of its services' other volumes, if they have any.
+func (p *Project) listNodeFlags(volume string) (flags []string) {
+	p.Tree.EachProgram(func(_ string, program *tree.Program) {
+		if slices.ContainsFunc(program.Volumes, func(v tree.Volume) bool { return v.Name == volume }) && flags == nil {
+			flags = p.listNodeFlagsOfProgram(program)
+		}
+	})
+	return flags
+}
+
+func (p *Project) listNodeFlagsOfProgram(program *tree.Program) []string {
+	for _, v := range program.Volumes { // the volumes of a service must be on one node
+		if i := p.findInCluster(v.Name); i >= 0 {
+			return []string{"--node=" + p.existing[i].Node}
+		}
+	}
+	return nil
 }
 
 // listMissingFiles names the single files that their volumes lack. A node would mount an empty folder in the place of each.

@@ -46,6 +46,7 @@ func TestHarmfulEditsOfTreeFiles(t *testing.T) {
 		{db + ", " + idle, "{id: db, run: db}, {id: idle, run: idle, volumes: [data]}", "db no longer has the volume data"},
 		{db, "{id: store, run: db, volumes: [store]}", "data is left unused, while store will start empty"},
 		{db, "{id: db, run: db, volumes: [data], replicas: 2}", "only the first has the data of the volume data"},
+		{db, "{id: store, run: db, volumes: [data], replicas: 2}", "only the first has the data of the volume data"},
 		{db, "{id: db, run: db, volumes: [data], each_node: true}", "only the first has the data of the volume data"},
 		{"{id: db, run: db, volumes: [data], replicas: 3}", "{id: db, run: db, volumes: [data], replicas: 2}", "no longer uses all"},
 		{inFiles + "{data: storage}}", inFiles + "{data: typo}}", "the volume data at storage"},

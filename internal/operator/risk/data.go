@@ -172,8 +172,12 @@ func listVolumes(workers map[string]*tree.ChildSpec) (names []string) {
 
 // addSplitVolumes lists the volumes of which the instances of a worker begin, or cease, to have one each.
 func (l *comparer) addSplitVolumes(name string) {
-	old, now := l.before[name], l.after[name]
+	now := l.after[name]
 	for _, v := range now.Program.Volumes {
+		old := l.before[name]
+		if old == nil && l.HasVolume(v.Name) {
+			old = l.findOnlyUser(v.Name) // the worker may have been renamed
+		}
 		switch before, after := countVolumes(old, v.Name), countVolumes(now, v.Name); {
 		case before == after || before == 0 || !l.HasVolume(v.Name):
 		case before == 1:
@@ -184,6 +188,16 @@ func (l *comparer) addSplitVolumes(name string) {
 				"keep its replicas, and do not share that volume")
 		}
 	}
+}
+
+// findOnlyUser returns the running worker that has a volume without sharing it, or nil.
+func (l *comparer) findOnlyUser(volume string) *tree.ChildSpec {
+	for _, w := range l.before {
+		if slices.ContainsFunc(w.Program.Volumes, func(v tree.Volume) bool { return v.Name == volume && !v.Shared }) {
+			return w
+		}
+	}
+	return nil
 }
 
 // countVolumes returns how many volumes of this name a worker uses, which may be nil. The file does not fix the size of a

@@ -146,14 +146,16 @@ func (d *Deploy) reportUntakenFiles(t *treeFile, u folderUse, files untakenFiles
 	volume := v.FullName(t.spec.Name, "")
 	if !files.changed.isEmpty() {
 		risks.AddHarmful("the volume "+volume+" does not get the changes to "+u.nameFiles(files.changed)+", because files enter "+
-			"a volume only while it is new", t.adviseShipping(u, files.changed)+"; "+t.adviseNewVolume(v))
+			"a volume only while it is new", t.adviseLeavingOut()+"; only if the program never writes them, "+
+			t.adviseShipping(u, files.changed)+"; "+t.adviseNewVolume(v))
 	}
 	if !files.uncovered.isEmpty() {
 		risks.AddHarmful("no mount covers "+u.nameFiles(files.uncovered)+" any more, and the volume "+volume+" may have an old "+
 			"or an empty file there, because files enter a volume only while it is new", "keep that mount")
 	}
 	if !files.added.isEmpty() {
-		warning := "the volume exists already, so it does not get " + u.nameFiles(files.added) + "; if it lacks a file that is needed, " +
+		warning := "the volume exists already, so it does not get " + u.nameFiles(files.added) + "; if the program needs such a file " +
+			"and never writes it, " +
 			t.adviseShipping(u, files.added)
 		if isFirstDeploy { // the tree may have been deleted to begin again
 			warning += "; " + t.adviseNewVolume(v)
@@ -162,9 +164,17 @@ func (d *Deploy) reportUntakenFiles(t *treeFile, u folderUse, files untakenFiles
 	}
 	if len(files.removed.paths) > 0 {
 		files.removed.unlisted = 0 // hidden files count as removed
-		d.warnOfChild(t, volume, "the volume keeps its copies of the removed "+u.nameFiles(files.removed)+
-			"; if they must go, delete them with `selfware-node exec` after this deploy")
+		d.warnOfChild(t, volume, "the removed "+u.nameFiles(files.removed)+" will stay in the volume, where the program may be using them")
 	}
+}
+
+// adviseLeavingOut is the advice for files that hold the program's data. Shipping those would hide that data.
+func (t *treeFile) adviseLeavingOut() string {
+	place := "out of first_content"
+	if t.IsFirstContent != nil {
+		place = "out of git with `git rm --cached`"
+	}
+	return "take these files " + place + " if the program writes them, as a database does (the volume keeps its data, also with --yes)"
 }
 
 // adviseShipping says how each deploy can update the first of some files of u.

@@ -278,10 +278,12 @@ func (d *Deploy) adviseOnUserChange(ctx context.Context, t *treeFile, c userChan
 	if c.isFollowed() {
 		return advice
 	}
+	condition := "or else"
 	if others := c.listOtherWriters(); len(others) > 0 && c.owner != nil {
 		advice += ", or give the new user to " + textutil.AndList(others) + " too, so that the volume follows"
+		condition = "or else, if " + textutil.AndList(others) + " may lose the right to write there,"
 	}
-	return advice + "; or else take the files from all other users with " + d.describeChown(ctx, t, c) + ", and then deploy with --yes"
+	return advice + "; " + condition + " give the files to the new user with " + d.describeChown(ctx, t, c) + ", and then deploy with --yes"
 }
 
 // describeChown returns a command that gives the writer's folder to its new user before the deploy.
