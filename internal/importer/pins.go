@@ -18,8 +18,8 @@ import (
 const (
 	// dataRoots matches the folders in which services keep their data.
 	dataRoots = `var/(?:lib|spool|mail)`
-	// otherRoots matches the folders that may have data, but also code and configuration.
-	otherRoots = `srv|data|mnt|media|home|var/(?:opt|www|local|db|backups)`
+	// systemRoots matches the system's folders for programs, configuration and temporary files.
+	systemRoots = `(?:usr/(?:local/)?)?(?:s?bin|lib(?:exec|32|64)?|etc)|usr/(?:local/)?share|(?:var/)?tmp`
 	// maxNamedFolders is how many folders or children a message names.
 	maxNamedFolders = 3
 )
@@ -37,6 +37,14 @@ func findPathsBelow(roots string, texts ...string) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// findPossibleData returns the absolute paths in texts that are outside the system's folders, and are no part of a URL with a host.
+func findPossibleData(texts ...string) []string {
+	text := cachedRegexp(`\w://[^/\s]\S*`).ReplaceAllString(strings.Join(texts, " "), "")
+	return slices.DeleteFunc(findPathsBelow(`[\pL\pN_.@+-]+`, text), func(name string) bool {
+		return !mayHaveData(name) || matchesRegexp(`^/(?:`+systemRoots+`)(?:/|$)`, name)
+	})
 }
 
 // formatFolders names the first of some paths, without those that are inside an earlier one.
@@ -122,7 +130,7 @@ func (c *child) findData(files envFiles) (data, maybe []string) {
 			maybe = append(maybe, path.Clean(name))
 		}
 	}
-	data, maybe = slices.Concat(c.dataFolders, findPathsBelow(dataRoots, texts...)), append(maybe, findPathsBelow(otherRoots, texts...)...)
+	data, maybe = slices.Concat(c.dataFolders, findPathsBelow(dataRoots, texts...)), append(maybe, findPossibleData(texts...)...)
 	for _, name := range c.textsOfKey("env_file") {
 		file := files.readValues(strings.TrimPrefix(name, "-"))
 		data, maybe = append(data, file.data...), append(maybe, file.maybe...)
@@ -216,7 +224,7 @@ func (files envFiles) readValues(name string) envFile {
 	}
 	for line := range strings.Lines(text) {
 		if !isBlankOrComment(line, "#;") && !matchesRegexp(`^\s*(export\s+)?PATH\s*=`, line) {
-			file.data, file.maybe = append(file.data, findPathsBelow(dataRoots, line)...), append(file.maybe, findPathsBelow(otherRoots, line)...)
+			file.data, file.maybe = append(file.data, findPathsBelow(dataRoots, line)...), append(file.maybe, findPossibleData(line)...)
 		}
 	}
 	file.data, file.maybe = file.data[:min(len(file.data), maxSettings)], file.maybe[:min(len(file.maybe), maxSettings)]

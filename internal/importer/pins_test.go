@@ -24,7 +24,7 @@ func firstWorker(s tree.Spec) tree.ChildSpec {
 func TestProgramWithDataIsPinned(t *testing.T) {
 	const pinned, unsure, free = "pinned", "unsure", "free"
 	unit, program := smallest["systemd"], smallest["supervisord"]
-	dir := writeProject(t, map[string]string{"data.env": "# /srv\nDB=/var/lib/notes/db\n", "plain.env": "# /var/lib/notes\nPATH=/var/lib/snapd/bin\n"})
+	dir := writeProject(t, map[string]string{"data.env": "# /srv\nDB=/var/lib/notes/db\n", "opt.env": "DB=/opt/a\n", "plain.env": "# /var/lib/notes\nPATH=/var/lib/snapd/bin\n"})
 	must(t, os.Symlink("/var/lib", filepath.Join(dir, "link")))
 	for _, c := range []struct{ format, text, want string }{
 		{"systemd", unit + "StateDirectory=notes", pinned},
@@ -40,7 +40,14 @@ func TestProgramWithDataIsPinned(t *testing.T) {
 		{"systemd", unit + "WorkingDirectory=/var/lib/a\nWorkingDirectory=/opt/a", unsure},
 		{"systemd", unit + "ReadWritePaths=/storage", unsure},
 		{"systemd", "[Service]\nExecStart=/bin/app --data=/srv/notes", unsure},
-		{"systemd", "[Service]\nExecStart=/var/lib/notes/bin/app /var/library ./var/lib/a https://a.example/var/lib", free},
+		{"systemd", "[Service]\nExecStart=/var/lib/notes/bin/app ./var/lib/a https://a.example/var/lib http://[::1]/a / a/b", free},
+		{"systemd", "[Service]\nExecStart=/opt/a/app /etc/a /usr/local/etc/a /usr/bin/a /usr/lib/a /var/log/a /run/a /tmp/a /dev/null", free},
+		{"systemd", "[Service]\nExecStart=/bin/app /var/library", unsure},
+		{"systemd", "[Service]\nExecStart=/bin/app -d/usr/local/var/db", unsure},
+		{"systemd", unit + "Environment=DB=sqlite:////root/a.db", unsure},
+		{"systemd", unit + "EnvironmentFile=" + dir + "/opt.env", unsure},
+		{"supervisord", "[program:a]\ncommand=/usr/bin/w.sh /opt/app/data/a.db", unsure},
+		{"supervisord", program + "environment=DATA_DIR=/etcd", unsure},
 		{"systemd", unit + "StateDirectory=notes\nStateDirectory=\nEnvironmentFile=" + dir + "/plain.env", free},
 		{"systemd", unit + "RuntimeDirectory=a\nCacheDirectory=a\nLogsDirectory=a\nEnvironment=PATH=/var/lib/snapd/bin", free},
 		{"supervisord", program + "directory=/var/lib/notes\nnumprocs=2\nprocess_name=a%(process_num)d", pinned},
