@@ -1,20 +1,28 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
 
-// checkMoveTarget calls checkImageMove if the request is for a move to a certain node.
-func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (err error) {
-	if verb == "move" && ask.To != "" {
-		s.cfg.Cluster.Machine().View(func(v fsm.View) { err = checkImageMove(v, ask.Path, ask.To) })
+// checkMoveTarget refuses a move that cannot succeed. warning is a line to add to the answer, or empty.
+func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (warning string, err error) {
+	if verb != "move" {
+		return "", nil
 	}
-	return err
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		err = cmp.Or(decide.CheckMove(v, ask.Path, ask.To), checkImageMove(v, ask.Path, ask.To))
+		if text := decide.DescribeFilesLeftByMove(v, ask.Path, ask.To); text != "" {
+			warning = "\nwarning: " + text
+		}
+	})
+	return warning, err
 }
 
 // checkImageMove refuses to move the children at and below path to a node that cannot run one of their images. It leaves an

@@ -11,3 +11,13 @@ func TestPinToAnUnknownNodeIsRefusedByEveryWayToApply(t *testing.T) {
 	_, err = c.ApplyAll(ctx, []string{file})
 	wantErrorText(t, err, want)
 }
+
+func TestMoveOfAChildThatStaysNeedsATargetAndWarnsOfItsFiles(t *testing.T) {
+	w := newWorld(t, 2)
+	c, ctx := w.nodes[0].client(t), t.Context()
+	must(c.Apply(ctx, "t", "name: t\nchildren: [{id: db, run: x, move_after: never, nodes: [n1]}]\n", "ann"))(t)
+	w.start("t/db", w.nodes[0], 42)
+	_, err := c.Verb(ctx, "move", "t", "")
+	wantErrorText(t, err, "`selfware-node move t/db --to NODE`")
+	wantWords(t, must(c.Verb(ctx, "move", "t/db", "n2"))(t).Message, "Files on n1 do not move")
+}

@@ -108,7 +108,7 @@ func (o Options) newSettings() (Settings, error) {
 	s.Profile = profile
 	// A host may be called web1.example.com, but gossip uses dots to separate the parts of its member
 	// names.
-	s.ID = strings.ReplaceAll(s.Name, ".", "-") + "-" + randomHex(4)
+	s.ID = strings.ReplaceAll(s.Name, ".", "-") + "-" + randomHex(4) // package decide recognizes a replaced node by this form
 	return s, errors.Join(err, s.validate())
 }
 

@@ -12,7 +12,21 @@ import (
 // isRuledOutByPin reports whether the child is pinned to other nodes. A node that an operator has named, or on which the
 // child must stay, takes priority over the pin.
 func (q *query) isRuledOutByPin(n *Node) bool {
-	return q.Pinned && q.Only == "" && !slices.Contains(q.Placement.Nodes, n.Name) && !slices.Contains(q.Placement.Nodes, n.ID)
+	return q.Pinned && q.Only == "" && !isInPin(&q.Request, n)
+}
+
+func isInPin(req *tree.Request, n *Node) bool {
+	return slices.Contains(req.Placement.Nodes, n.Name) || slices.Contains(req.Placement.Nodes, n.ID)
+}
+
+// hasPinLeftLastNode reports whether a job has run on a node that its pin no longer names. A node that is unknown may have
+// been replaced under the same name, so the job waits for it.
+func (p *planner) hasPinLeftLastNode(req tree.Request) bool {
+	if !req.FollowsPin {
+		return false
+	}
+	i := p.findNode(req.Last)
+	return i >= 0 && !isInPin(&req, &p.nodes[i])
 }
 
 // explainWaitForPinnedNodes says why none of the nodes of a pinned child fits. refusals has an entry for each node.

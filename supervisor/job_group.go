@@ -39,6 +39,21 @@ func (t *Tree) restartJob(n *node, r startOptions, cause tree.Cause) {
 	}
 }
 
+// moveJob changes the node on which the runs of a pinned job start. A run that has a node does not move.
+func (t *Tree) moveJob(n *node, in tree.Move) error {
+	l := n.life
+	if !n.spec.IsPinned() || n.hasVolumes() || in.To == "" || l.Node != "" {
+		return refusalError("job.move", text(in.Path))
+	}
+	l.Last = in.To
+	t.setLife(n, l)
+	if l.Phase == tree.PhasePending { // a new life asks for a node again
+		t.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
+	}
+	t.recordDecision(n, tree.VerdictMove, operatorCause(in.By), newMessage("moves"))
+	return nil
+}
+
 // handleDisplacedJobs handles the jobs among the children that lost their node or must leave it, and
 // returns the other children. The process of a job may finish on a node that is being drained.
 func (t *Tree) handleDisplacedJobs(displaced []*node, cause tree.Cause) (others []*node) {

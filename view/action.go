@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/internal/operator/cmdline"
@@ -104,6 +105,11 @@ func (a Action) Command(v fsm.View) (fsm.Command, error) {
 			return fsm.Command{}, err
 		}
 		a.Target = n.ID
+	}
+	if a.Operation == "move" {
+		if err := decide.CheckMove(v, a.Target, a.To); err != nil {
+			return fsm.Command{}, err
+		}
 	}
 	switch a.Operation {
 	case "start", "stop", "restart", "move", "pause", "resume", "reset", "rollout-pause", "rollout-resume", "rollout-revert":

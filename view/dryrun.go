@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
@@ -47,9 +48,10 @@ type Step struct {
 func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, error) {
 	var cmd fsm.Command
 	var names Names
+	var filesLeft string
 	var err error
 	m.View(func(v fsm.View) {
-		names = NamesOf(v)
+		names, filesLeft = NamesOf(v), decide.DescribeFilesLeftByMove(v, a.Target, a.To)
 		if cmd, err = a.Command(v); err == nil && cmd.Needs().Level > v.Level() {
 			err = fmt.Errorf("%w: the upgrade of the cluster must be finished first; see `selfware-node upgrade`", tree.ErrRefused)
 		}
@@ -79,7 +81,7 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 		}
 		p.Sentence += " " + formatCount(p.Stays, "child cannot move and keeps", "children cannot move and keep") + ending
 	}
-	p.Sentence += p.describeVolumes()
+	p.Sentence = strings.TrimSpace(p.Sentence + p.describeVolumes() + " " + filesLeft)
 	p.setSteps(slices.DeleteFunc(r.steps, func(s step) bool { return !isVisible(only, s.Path) }), names)
 	return p, nil
 }

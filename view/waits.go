@@ -145,7 +145,7 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 				f.addRemedies(commandRemedy("Put its data on a machine, then join that machine with --name "+c.Node()+" and this token", "token"))
 			}
 			move := cmdline.FormatWithFlags("move", []string{c.Path()}, "--to=NODE")
-			f.addRemedies(Remedy{Text: "Move it to the node that has its files now", Command: move})
+			f.addRemedies(Remedy{Text: "Put its files on a node, then move it there", Command: move})
 			return
 		}
 		if c.Spec().IsPinned() && (c.Node() == "" || c.Spec().Job != nil) {
@@ -165,10 +165,10 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 	return f.addSubject(c.Path())
 }
 
-// isBoundToRemovedNode reports whether a worker with move_after: never waits for a node that cannot
-// return, because the node has left or belongs to the cluster that the state was restored from.
+// isBoundToRemovedNode reports whether a child with move_after: never waits for a node that cannot
+// return, because the node has left, was replaced, or belongs to the cluster that the state was restored from.
 func (w *treeWalk) isBoundToRemovedNode(c supervisor.Inspected) bool {
-	if !c.Spec().Stays || c.Spec().Job != nil || hasVolumes(c.Spec()) || c.PerNode() || c.Node() == "" {
+	if !c.Spec().Stays || hasVolumes(c.Spec()) || c.PerNode() || c.Node() == "" {
 		return false
 	}
 	n, err := w.v.Node(c.Node())

@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/seed"
+	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -142,6 +143,74 @@ func TestRestoreOfPinnedChildNeedsANodeInItsPin(t *testing.T) {
 	})
 }
 
+// askWithSessions is ask for a leader that has a session with each living node. Without one, a node gets no jobs.
+func (c *testCluster) askWithSessions() (cmds []fsm.Command) {
+	c.M.View(func(v fsm.View) {
+		seen := make(map[string]Seen)
+		for _, n := range v.Roster().All() {
+			if n.State == fsm.NodeAlive {
+				seen[n.ID] = Seen{Session: true}
+			}
+		}
+		cmds = c.decider.Next(v, c.Clock, seen)
+	})
+	return cmds
+}
+
+// replaceNode loses the node with this id, and lets a machine with an empty disk join under the name.
+func (c *testCluster) replaceNode(id, name, newID string) {
+	c.do(lostCommand(id))
+	c.do(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: link.Node{ID: newID, Name: name, Boot: "b1", BootSeq: 1}}})
+}
+
+func TestPinnedJobWaitsAfterItsMachineIsReplaced(t *testing.T) {
+	c := newPinCluster(t)
+	run := fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: "shop/job"}}
+	place := func() {
+		for _, cmd := range c.askWithSessions() {
+			c.do(cmd)
+		}
+	}
+	finishOn := func(node string) {
+		t.Helper()
+		place()
+		c.expectOn(node, "shop/job")
+		exit := tree.ChildEvent{Path: "shop/job", Epoch: c.order("shop/job").Epoch, Type: tree.EventExited, Reason: tree.ExitNormal}
+		c.do(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{exit}})
+	}
+	c.replaceNode("n2", "n2", "n2-00000009") // as in a real cluster, its id differs from its name
+	c.applyFile(shopOf("{id: job, PIN: [n2], schedule: manual}"))
+	c.do(run)
+	finishOn("n2-00000009")
+
+	c.replaceNode("n2-00000009", "n2", "n2-0000000a")
+	c.do(run)
+	place()
+	c.expectOn("n2-0000000a", "")
+	c.do(verbCommand("move", "shop/job", "n2"))
+	finishOn("n2-0000000a")
+
+	c.replaceNode("n2-0000000a", "n2", "n2-0000000b")
+	c.do(verbCommand("move", "shop/job", "n2")) // between two runs
+	c.do(run)
+	place()
+	c.expectRefusal(verbCommand("move", "shop/job", "n1"), "a run stays where it began")
+	c.applyFile(shopOf("{id: job, PIN: [n3], schedule: manual}"))
+	finishOn("n2-0000000b")
+	c.do(run)
+	finishOn("n3")
+}
+
+func TestWaitNamesTheReplacedMachine(t *testing.T) {
+	c := newPinCluster(t)
+	c.replaceNode("n3", "db.lan", "db-lan-0000000a")
+	c.applyFile(shopOf("{id: db, PIN: [db.lan]}"))
+	c.replaceNode("db-lan-0000000a", "db.lan", "db-lan-0000000b")
+	c.expectWaitsFor("shop/db", "db.lan was replaced by a new machine, and the child's data is on the old one")
+	c.do(verbCommand("move", "shop/db", "db.lan"))
+	c.expectOn("db-lan-0000000b", "shop/db")
+}
+
 func TestPinnedJobNeedsLevel8(t *testing.T) {
 	cmd := newPinCluster(t).applyCommand(shopOf("{id: job, PIN: [n1], schedule: manual}"))
 	if need := cmd.Needs(); need.Level != 8 {
@@ -168,7 +237,7 @@ func TestPinsUnderRandomSteps(t *testing.T) {
 		w := &volumeWorld{testCluster: newPinCluster(t), rng: rng}
 		for range 200 {
 			w.takeStepAroundPins(rng)
-			for _, cmd := range w.ask(w.decider) {
+			for _, cmd := range w.askWithSessions() {
 				w.M.View(func(v fsm.View) { starts += checkPinnedAssigns(t, v, cmd.Assign) })
 				_ = w.Try(cmd) // an earlier command can make it stale
 			}
