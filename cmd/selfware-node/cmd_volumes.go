@@ -49,7 +49,7 @@ func volumesCommand() *cli.Command {
 					"   With --compose, name a tree or one of its volumes. Each volume is filled from the project's folder or from\n" +
 					"   Docker's volume. Run it on the project's machine, after `docker compose stop`, as a user who may read the\n" +
 					"   data. With --flat, or if the project has a compose.selfware.yaml, the volumes are those of `apply`. Otherwise\n" +
-					"   they are those of `import --edition 2`.",
+					"   they are those of `import`.",
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "compose", Usage: "copy the data of the project in this Compose `FILE`"},
 					&cli.BoolFlag{Name: "flat", Usage: "with --compose: convert the project as apply does", DisableDefaultText: true},

@@ -80,7 +80,7 @@ func readComposePlan(c *cli.Context, cl *client.Client, treeName, file string) (
 		if err := refuseFlags(c, "needs --flat", "merge", "env-file", "profile"); err != nil {
 			return nil, err
 		}
-		result, err := importer.Import(file, text, importer.Options{Format: "compose", Name: treeName, Edition: tree.EditionServices})
+		result, err := importer.Import(file, text, importer.Options{Format: "compose", Name: treeName})
 		return result.Data, err
 	}
 	in, err := newComposeInput(c, file, text, c.StringSlice("merge"))

@@ -67,8 +67,8 @@ var commandExamples = map[string][]example{
 	"validate": {{"validate shop.yaml", "Check a tree file for mistakes"}},
 	"plan":     {{"plan shop.yaml", "See what would be started, stopped or updated"}},
 	"import": {
-		{"import Procfile --name shop --edition 2 > shop.yaml", "Convert a Procfile to a tree file"},
-		{"import /etc/systemd/system/api.service --edition 2 > api.yaml", "Convert a systemd service"},
+		{"import Procfile --name shop > shop.yaml", "Convert a Procfile to a tree file"},
+		{"import /etc/systemd/system/api.service > api.yaml", "Convert a systemd service"},
 	},
 	"schema": {{"schema > tree.schema.json", "Save the schema, so that your editor can check and complete tree files"}},
 

@@ -11,14 +11,13 @@ import (
 	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/compose/composeroute"
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/tree"
 )
 
 // Package compose reads and merges the files. This file, and the others whose names begin with compose,
 // convert its services into children.
 
 var composeReasons = []skipReason{
-	{"image build platform pull_*", "the command runs on the machine itself, without the files and the ENTRYPOINT of the image"},
+	{"image build platform pull_*", "the service has no image, so its command runs on the machine itself"},
 	{"ports expose network* *links dns* extra_hosts hostname domainname mac_address deploy.endpoint_mode",
 		"programs use the network of their machine: ports are not mapped, and service names are not host names"},
 	{"volume* tmpfs configs devices gpus shm_size storage_opt", "programs see the files of their machine"},
@@ -33,7 +32,6 @@ var composeReasons = []skipReason{
 	{"deploy.placement*", "see needs, nodes and spread"},
 	{"deploy.update_config* deploy.rollback_config", "see update"},
 	{"healthcheck* deploy.restart_policy* deploy.mode deploy.replicas scale restart", "it has no effect with the other settings, or no equivalent"},
-	{"depends_on.*", "a child always waits for the children listed before it, and restarts with them"},
 	{"jobs", "write a child with a schedule for each of these jobs"},
 	{"cgroup* container_name device_cgroup_rules ipc isolation pid runtime security_opt sysctls userns_mode uts use_api_socket",
 		"there is no container"},
@@ -63,13 +61,10 @@ func (p *composeProject) convertServices() (err error) {
 	d.noteComposeProblems(project)
 	p.byName, p.machinePorts = make(map[string]*composeService), make(map[string]*composeService)
 	p.privateFiles = listPrivateFiles(project, src.dir)
-	if src.usesEdition2() {
-		if p.data, err = p.planData(); err != nil {
-			return err
-		}
-		d.data = p.data
-		p.networks = composeroute.ReadNetworks(project)
+	if p.data, err = p.planData(); err != nil {
+		return err
 	}
+	d.data, p.networks = p.data, composeroute.ReadNetworks(project)
 	for _, service := range project.Services {
 		s := &composeService{Service: service, section: sectionFromCompose("", service.Settings), p: p, c: &child{id: service.Name, isPortable: p.isFlat()}}
 		s.convertToChild()
@@ -85,27 +80,21 @@ func (p *composeProject) convertServices() (err error) {
 			return err
 		}
 	}
-	if src.usesEdition2() {
-		p.warnOfUnusedKeys()
-		return p.groupIntoStagesAndConnect()
-	}
-	return nil
+	p.warnOfUnusedKeys()
+	return p.groupIntoStagesAndConnect()
 }
 
-// noteComposeProblems notes what could not be read. In edition 2 it also warns, unless Compose would do the same.
+// noteComposeProblems notes what could not be read. It also warns, unless Compose would do the same.
 func (d *draft) noteComposeProblems(project *compose.Project) {
-	isEdition2 := d.edition == tree.EditionServices
 	for _, problem := range project.Problems {
-		if isEdition2 && !problem.IsHarmless {
-			d.warnOfSkipped("", problem.What, problem.Why)
-		} else {
+		if problem.IsHarmless {
 			d.noteSkipped(problem.What, problem.Why)
+		} else {
+			d.warnOfSkipped("", problem.What, problem.Why)
 		}
 	}
 	for _, name := range project.MissingVariables {
-		if isEdition2 {
-			d.addWarning("${%s} is required, but has no value, so it is empty in the tree file; set it in .env or in the environment, and import again", name)
-		}
+		d.addWarning("${%s} is required, but has no value, so it is empty in the tree file; set it in .env or in the environment, and import again", name)
 	}
 }
 
@@ -149,7 +138,6 @@ type composeService struct {
 	*section
 	p              *composeProject
 	c              *child
-	container      string // the container's name, if the service stays in a container
 	visited, added bool
 	mustFinish     bool // another service waits until this service has exited successfully
 	isDependency   bool
@@ -221,35 +209,13 @@ func (s *composeService) addAfterDependencies() error {
 		}
 		if s.p.isFlat() {
 			s.noteFlatDependency(on, other)
-			continue
+		} else {
+			s.noteDependencyInStages(on, other)
 		}
-		other.c.awaited = true
-		if on.Condition == compose.ConditionCompleted {
-			other.convertToMigration()
-		}
-		options := sectionFromCompose("depends_on.", on.Options)
-		options.takeSetting("depends_on.condition")
-		if s.p.src.usesEdition2() {
-			s.noteDependencyInStages(on, other, options)
-			continue
-		}
-		options.noteUntakenSettings(&s.c.notes, composeReasons)
-		s.c.addRemark("%s: it comes after %s.", key, on.Service)
 	}
 	s.added = true
 	s.p.d.children = append(s.p.d.children, s.c)
 	return nil
-}
-
-// needsImage reports whether the program of the service can only be found in its image. A command is no
-// program: it is passed to the ENTRYPOINT of the image. But a service that is built from a local folder
-// and has its own entrypoint can run from that folder.
-func (s *composeService) needsImage() bool {
-	return s.Image != "" || s.HasBuild && !namesProgram(s.Entrypoint.Words)
-}
-
-func namesProgram(argv []string) bool {
-	return len(argv) > 0 && argv[0] != "" && !strings.HasPrefix(argv[0], "-")
 }
 
 func (s *composeService) convertToChild() {
@@ -258,16 +224,13 @@ func (s *composeService) convertToChild() {
 	}
 	s.takeSetting("extends", "depends_on")
 	reasons := composeReasons
-	switch {
-	case s.p.src.usesEdition2() && (s.Image != "" || s.HasBuild):
+	if s.Image != "" || s.HasBuild {
 		s.convertAsImage()
 		reasons = imageReasons
-	case s.needsImage():
-		s.convertAsContainer()
-		reasons = containerReasons
-	default:
+	} else {
 		s.convertProcess()
 		s.convertReplicas()
+		s.noteMountedData()
 	}
 	if profiles := s.takeSetting("profiles"); !s.IsEnabled {
 		s.c.dormant = true
@@ -276,7 +239,6 @@ func (s *composeService) convertToChild() {
 	s.convertHealthcheck()
 	s.convertRestartPolicy()
 	s.convertPlacement()
-	s.noteMountedData()
 	if s.c.hasImage() {
 		s.noteRemainingKeysOfImage()
 		s.c.escapeVariables()
@@ -301,9 +263,6 @@ func (s *composeService) convertHealthcheck() {
 		argv = argv[1:]
 	default:
 		return
-	}
-	if s.container != "" {
-		argv = append([]string{"docker", "exec", s.container}, argv...)
 	}
 	c := s.c
 	c.setKey("readiness.exec", yamlList(argv), s.takeSetting("healthcheck.test"))
@@ -348,10 +307,10 @@ func (s *composeService) convertRestartPolicy() {
 		c.setFromSetting("max_restarts", from, func(string) (string, bool) { return asCount(attempts) })
 	}
 	c.setFromSetting("max_restarts", s.takeSetting(policy+"max_attempts"), asCount)
-	c.setKey("on_exhausted", "give_up", nil)
 	if cmp.Or(c.valueOf("max_restarts"), "0") == "0" {
 		c.setKey("max_restarts", "", nil)
-		c.neverGiveUp()
+	} else {
+		c.setKey("on_exhausted", "give_up", nil)
 	}
 }
 
@@ -368,11 +327,11 @@ func (s *composeService) convertReplicas() {
 	if c.valueOf("replicas") != "" && s.takeIfMatches("deploy.placement.max_replicas_per_node", "1") {
 		c.setKey("spread", "strict", nil)
 	}
-	isEdition2, hasInstances := s.p.src.usesEdition2(), c.valueOf("replicas")+c.valueOf("each_node") != ""
-	if isEdition2 && s.takeIfMatches(update+"order", "start-first") {
+	hasInstances := c.valueOf("replicas")+c.valueOf("each_node") != ""
+	if s.takeIfMatches(update+"order", "start-first") {
 		c.setKey("update.order", "start_first", s.peekSetting(update+"order"))
 		hasInstances = true // a single worker that starts first has one replica
-	} else if isEdition2 && s.takeIfMatches(update+"order", "stop-first") {
+	} else if s.takeIfMatches(update+"order", "stop-first") {
 		c.setKey("update.order", "stop_first", s.peekSetting(update+"order"))
 	}
 	if hasInstances {
@@ -380,7 +339,7 @@ func (s *composeService) convertReplicas() {
 		c.setFromSetting("update.min_ready", s.takeSetting(update+"monitor"), asSeconds)
 		if s.takeIfMatches(update+"failure_action", "rollback") {
 			c.setKey("update.auto_revert", "true", s.peekSetting(update+"failure_action"))
-		} else if isEdition2 && s.takeIfMatches(update+"failure_action", "pause") {
+		} else if s.takeIfMatches(update+"failure_action", "pause") {
 			c.setKey("update.auto_revert", "false", s.peekSetting(update+"failure_action"))
 		}
 	}

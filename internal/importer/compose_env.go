@@ -57,11 +57,9 @@ func (s *composeService) inheritVariable(name string, from *setting) {
 // their variables. own has the variables of environment, which take precedence.
 func (s *composeService) convertEnvFiles(own map[string]string) {
 	from := s.takeSetting("env_file")
-	s.c.composeEnvFiles = !slices.ContainsFunc(s.EnvFiles, func(f compose.EnvFile) bool { return f.IsRaw })
-	nodeReadsCompose := s.c.composeEnvFiles && s.p.src.usesEdition2()
-	difference := findNonPlainEntry(s.EnvFiles)
-	if nodeReadsCompose {
-		difference = findProjectVariableUse(s.EnvFiles, own)
+	format, difference := composeEnvFormat, findProjectVariableUse(s.EnvFiles, own)
+	if slices.ContainsFunc(s.EnvFiles, func(f compose.EnvFile) bool { return f.IsRaw }) {
+		format, difference = plainEnvFormat, findNonPlainEntry(s.EnvFiles)
 	}
 	if difference != "" {
 		s.c.addRemark("The variables of env_file are copied into env, including any passwords, because a node would not read %s as compose does.", difference)
@@ -75,11 +73,11 @@ func (s *composeService) convertEnvFiles(own map[string]string) {
 		if f.IsOptional {
 			path = "-" + path
 		}
-		s.c.appendToList("env_file", yamlQuote(path), from)
+		s.c.addEnvFile(path, format, from)
 		switch isMissing := errors.Is(f.Err, fs.ErrNotExist); {
 		case f.Err != nil && !isMissing:
 			s.c.addRemark("Check the env_file %s: %v.", f.Path, f.Err)
-		case isMissing && !nodeReadsCompose:
+		case isMissing && format == plainEnvFormat:
 			s.c.addRemark("The env_file %s does not exist here. A node reads it as plain NAME=value lines, without variables.", f.Path)
 		}
 	}

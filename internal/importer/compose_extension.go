@@ -124,6 +124,9 @@ func (s *composeService) applyExtension() {
 			s.c.replaceKey(v)
 		}
 	}
+	if s.c.valueOf("env_file") != "" && s.c.valueOf("env_format") == "" {
+		s.c.setKey("env_format", composeEnvFormat, nil)
+	}
 	s.encryptExtensionCommands()
 	if len(forSite) > 0 {
 		s.applySiteKeys(forSite)

@@ -105,7 +105,7 @@ func comesFromTreeFile(running tree.Spec, o composedeploy.Options) (bool, error)
 
 // loadFlatProject reads the files of a project, and keeps the services that Compose would start.
 func loadFlatProject(path string, data []byte, flags compose.Flags) (*composeProject, error) {
-	src, err := newSource(path, data, Options{Edition: tree.EditionServices})
+	src, err := newSource(path, data, Options{})
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func loadFlatProject(path string, data []byte, flags compose.Flags) (*composePro
 	if err != nil {
 		return nil, err
 	}
-	p := &composeProject{Project: project, src: src, d: &draft{name: project.Name, edition: src.Edition}, flat: new(flatTree)}
+	p := &composeProject{Project: project, src: src, d: &draft{name: project.Name}, flat: new(flatTree)}
 	p.d.addRemark("Imported from %s (compose).", cmp.Or(strings.Join(project.Files, ", "), "standard input"))
 	p.flat.Compose, p.flat.File, p.flat.Dir, p.flat.Flags = project, path, src.dir, flags
 	p.keepEnabledServices()
@@ -203,15 +203,9 @@ func (s *composeService) noteFlatDependency(on compose.Dependency, other *compos
 			compose.ConditionStarted, compose.ConditionHealthy, compose.ConditionCompleted)
 	}
 	s.warnOfDependencyOptions(on)
-	if on.Condition != compose.ConditionCompleted {
-		return
+	if on.Condition == compose.ConditionCompleted {
+		other.convertToMigration()
 	}
-	other.mustFinish = true
-	other.c.setKey("restart_type", "transient", nil)
-	for _, key := range []string{"probe", "readiness", "max_restarts", "on_exhausted"} { // it is retried until it succeeds
-		*other.c.findOrAddKey(key) = yamlEntry{key: key}
-	}
-	other.c.remarks = slices.DeleteFunc(other.c.remarks, func(remark string) bool { return remark == staysDownRemark })
 }
 
 // startConditions has the value in starts_after for each condition of depends_on.

@@ -132,7 +132,7 @@ var unsupportedImageCases = []imageCase{
 
 // importImageCase returns the result for a case. In its text, each run of white space is one space.
 func importImageCase(t *testing.T, dir string, c imageCase) Result {
-	result, err := Import(filepath.Join(dir, "compose.yaml"), []byte(c.composeFile()), Options{Edition: 2})
+	result, err := Import(filepath.Join(dir, "compose.yaml"), []byte(c.composeFile()), Options{})
 	if err != nil {
 		t.Fatalf("%s: %v", c.keys, err)
 	}
@@ -161,18 +161,16 @@ func TestComposeSettingsThatCannotWorkGetAWarning(t *testing.T) {
 	}
 }
 
-func TestComposeProjectThatCannotWorkGetsAWarningInEdition2(t *testing.T) {
+func TestComposeProjectThatCannotWorkGetsAWarning(t *testing.T) {
 	for services, want := range map[string]string{
 		"a: {image: app, command: '${SHOP_NONE} ${SHOP_NONE:?set it}'}": "${SHOP_NONE} is required",
 		"a: {image: app}, b: {image: app, extends: none}":               "b is left out of the tree",
 		"a: {image: app, network_mode: host}":                           "below 1024",
 		"a: {image: app, command: '${SHOP_NONE}'}":                      "",
 	} {
-		for edition, want := range map[int]string{1: "", 2: want} {
-			r, err := Import("compose.yaml", []byte("services: {"+services+"}"), Options{Edition: edition})
-			if err != nil || !strings.Contains(r.Warnings, want) || want == "" && r.Warnings != "" {
-				t.Errorf("want the warning %q for %s in edition %d, got %q and %v", want, services, edition, r.Warnings, err)
-			}
+		r, err := Import("compose.yaml", []byte("services: {"+services+"}"), Options{})
+		if err != nil || !strings.Contains(r.Warnings, want) || want == "" && r.Warnings != "" {
+			t.Errorf("want the warning %q for %s, got %q and %v", want, services, r.Warnings, err)
 		}
 	}
 }
@@ -182,7 +180,7 @@ func TestComposeTextReachesAnImageUnchanged(t *testing.T) {
 	for _, word := range words {
 		list := yamlList([]string{"x", strings.ReplaceAll(word, "$", "$$")})
 		file := "services: {a: {image: app, ports: ['80:80'], environment: [A=b], entrypoint: " + list + ", command: " + list + "}}"
-		text, s := imported(t, "compose.yaml", file, Options{Edition: 2})
+		text, s := imported(t, "compose.yaml", file, Options{})
 		p := s.Children[0].Program
 		if p.ExpandEnv {
 			p = expand.Program(p, expand.PortsOf(p)).Program
@@ -212,7 +210,7 @@ func TestAnyMixOfComposeKeysIsValidWithImages(t *testing.T) {
 			keys:   strings.Join(service.Draw(t, "a"), ", "),
 			others: "b: {image: b, ports: ['80:80']}, c: {image: c, " + strings.Join(service.Draw(t, "c"), ", ") + "}",
 		}.composeFile()
-		if _, err := Import(filepath.Join(dir, "compose.yaml"), []byte(file), Options{Edition: 2}); err != nil {
+		if _, err := Import(filepath.Join(dir, "compose.yaml"), []byte(file), Options{}); err != nil {
 			t.Fatalf("%s\ngives %v", file, err)
 		}
 	})

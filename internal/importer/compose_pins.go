@@ -10,17 +10,10 @@ import (
 
 // This file finds the data that a service has on its machine, outside the cluster's volumes. See also pins.go.
 
-// noteMountedData records what the service mounts from the machine. Of a child with an image, only the key mounts counts, because
-// its other data is in volumes.
+// noteMountedData records what a service without an image mounts from the machine.
 func (s *composeService) noteMountedData() {
-	if s.c.hasImage() {
-		return
-	}
-	s.c.runsInDocker = s.container != ""
 	for _, m := range s.Mounts {
 		switch {
-		case !m.IsBind && s.c.runsInDocker && m.Source != "":
-			s.c.dataFolders = append(s.c.dataFolders, "the Docker volume "+m.Source)
 		case !m.IsBind, composedata.IsMachineOnly(m.Source):
 		case len(findPathsBelow(dataRoots, m.Source)) > 0:
 			s.c.dataFolders = append(s.c.dataFolders, m.Source)

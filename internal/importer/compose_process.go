@@ -13,7 +13,7 @@ import (
 func (s *composeService) convertProcess() {
 	c := s.c
 	argv := slices.Concat(s.wordsOf(s.Entrypoint, s.peekSetting("entrypoint")), s.wordsOf(s.Command, s.peekSetting("command")))
-	if !namesProgram(argv) {
+	if len(argv) == 0 || argv[0] == "" || strings.HasPrefix(argv[0], "-") {
 		c.leftOutBecause = cmp.Or(c.leftOutBecause, "it has neither a command nor an image")
 	}
 	c.setKey("run", yamlList(argv), s.takeSetting("entrypoint", "command"))

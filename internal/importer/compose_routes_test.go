@@ -62,7 +62,7 @@ var routeFiles = map[string]string{
 // importRoutes returns the tree file of a case with its line breaks, and the warnings.
 func importRoutes(t *testing.T, c imageCase) (text, warnings string) {
 	const networks = "\nnetworks: {back: {internal: true}, side: {}, local: {driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1}}}"
-	result, err := Import(filepath.Join(writeProject(t, routeFiles), "compose.yaml"), []byte(c.composeFile()+networks), Options{Edition: 2})
+	result, err := Import(filepath.Join(writeProject(t, routeFiles), "compose.yaml"), []byte(c.composeFile()+networks), Options{})
 	if err != nil {
 		t.Fatalf("%s: %v", c.keys, err)
 	}
@@ -289,7 +289,7 @@ func TestURLIsSuggestedForPort80(t *testing.T) {
 func TestBackupIsSuggestedOnceForASharedVolume(t *testing.T) {
 	for volumes, want := range map[string]int{"'files:/a'": 1, "'files:/a', 'own:/b'": 2} {
 		file := "services: {a: {image: app, volumes: ['files:/a']}, b: {image: app, volumes: [" + volumes + "]}}\nvolumes: {files: {}, own: {}}"
-		result, err := Import(filepath.Join(t.TempDir(), "compose.yaml"), []byte(file), Options{Edition: 2})
+		result, err := Import(filepath.Join(t.TempDir(), "compose.yaml"), []byte(file), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// In edition 2, the dependencies of services become stages. A stage is a one_for_one supervisor below a rest_for_one
+// The dependencies of services become stages. A stage is a one_for_one supervisor below a rest_for_one
 // root. So the stages start in order, but a child that crashes restarts alone, as it does in Compose. While a stage is not
 // up, no child of a later stage can start or move, so a tree gets as few stages as possible.
 
@@ -90,9 +90,15 @@ func (s *composeService) moveDependenciesAhead() {
 	}
 }
 
-// noteDependencyInStages notes how a dependency works differently in stages. options has the remaining keys of its entry.
-func (s *composeService) noteDependencyInStages(on compose.Dependency, other *composeService, options *section) {
-	options.takeSetting("depends_on.required")
+// noteDependencyInStages makes the service other a migration if the dependency waits for its exit, and notes what works
+// differently in stages.
+func (s *composeService) noteDependencyInStages(on compose.Dependency, other *composeService) {
+	if on.Condition == compose.ConditionCompleted {
+		other.convertToMigration()
+		other.c.mustFinishFirst()
+	}
+	options := sectionFromCompose("depends_on.", on.Options)
+	options.takeSetting("depends_on.condition", "depends_on.required")
 	options.takeIfMatches("depends_on.restart", falsePattern)
 	options.noteUntakenSettings(&s.c.notes, []skipReason{{"depends_on.restart", "a child does not restart with the stages before it"}})
 	if on.Condition == compose.ConditionHealthy && other.c.findKey("readiness") == nil {
@@ -100,16 +106,14 @@ func (s *composeService) noteDependencyInStages(on compose.Dependency, other *co
 	}
 }
 
-// convertToMigration makes the services that depend on this service wait until it has exited successfully.
+// convertToMigration makes the service a child that is retried until it has exited successfully.
 func (s *composeService) convertToMigration() {
 	s.mustFinish = true
-	s.c.mustFinishFirst()
-	if s.p.src.usesEdition2() { // its stage retries it until it succeeds
-		*s.c.findOrAddKey("probe") = yamlEntry{key: "probe"}
-		s.c.setKey("max_restarts", "", nil)
-		s.c.setKey("on_exhausted", "", nil)
-		s.c.remarks = slices.DeleteFunc(s.c.remarks, func(remark string) bool { return remark == staysDownRemark })
+	s.c.setKey("restart_type", "transient", nil)
+	for _, key := range []string{"probe", "readiness", "max_restarts", "on_exhausted"} {
+		*s.c.findOrAddKey(key) = yamlEntry{key: key}
 	}
+	s.c.remarks = slices.DeleteFunc(s.c.remarks, func(remark string) bool { return remark == staysDownRemark })
 }
 
 // addProjectRemarks writes the comments at the top of a tree that has images.

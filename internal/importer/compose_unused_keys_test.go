@@ -117,7 +117,7 @@ func TestUnknownKeysAreNamedAtAnyDepth(t *testing.T) {
 	file := writeKeyProject(t)
 	for _, k := range slices.CompactFunc(readComposeKeys(t), func(a, b composeKey) bool { return a.frame == b.frame }) {
 		keys, path := strings.Replace(k.frame, "@", "nonsense: $PW", 1), k.pathOf("nonsense")
-		result, err := Import(file, formatKeyProject(k.scope, keys), Options{Edition: 2})
+		result, err := Import(file, formatKeyProject(k.scope, keys), Options{})
 		if err != nil || !strings.Contains(result.Warnings, path+" (line") {
 			t.Errorf("import must name %s, got %q and %v", path, result.Warnings, err)
 		}

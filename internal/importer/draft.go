@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/treefile/expand"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -52,7 +53,6 @@ func (n *notes) addWarning(format string, args ...any) {
 type draft struct {
 	notes
 	name     string
-	edition  int // as in Options
 	children []*child
 	// hasStages is true if the converter has ordered the children, and has put each into the group of its stage.
 	hasStages bool
@@ -74,51 +74,20 @@ func (d *draft) isOrdered() bool {
 	return slices.ContainsFunc(d.children, func(c *child) bool { return c.awaited })
 }
 
-// orderChildren puts the children that others wait for first. The others get a supervisor of their own,
-// so that they do not restart each other.
-func (d *draft) orderChildren() {
-	if d.hasStages {
-		return
-	}
-	var first, rest []*child
-	restarts := false
-	for _, c := range d.children {
-		if c.awaited {
-			first = append(first, c)
-		} else {
-			rest = append(rest, c)
-		}
-	}
-	d.children = append(first, rest...)
-	for _, c := range d.children {
-		temporary := c.valueOf("restart_type") == "temporary"
-		if temporary && restarts { // the restart of an earlier child would stop it for good
-			c.stayDownAfterExit()
-		}
-		restarts = restarts || c.awaited && !temporary
-		if !c.awaited && len(first) > 0 && len(rest) > 1 {
-			c.group = "services"
-		}
-	}
-}
-
 // child is a worker in the draft.
 type child struct {
 	notes
 	yamlEntry
-	id              string
-	group           string     // the id of its supervisor below the root, if any
-	awaited         bool       // others start only when it is up
-	dormant         bool       // it does not start by itself
-	leftOutBecause  string     // why the child is left out; empty if it is not
-	isPortable      bool       // it must not depend on the limits of this machine
-	isUnneeded      bool       // leftOutBecause is no fault
-	composeEnvFiles bool       // its env files have the syntax of Compose
-	anyRetryDelay   bool       // it is restarted for ever, and the source does not say after what delay
-	hosts           []hostName // further host names of a child with an image
-	runsInDocker    bool       // its program is docker compose, so only the mounts of its service can have data
-	dataFolders     []string   // the source says that these folders of the machine have its data
-	machinePaths    []string   // further paths of the machine that it uses, and that its keys may not show
+	id             string
+	group          string     // the id of its supervisor below the root, if any
+	awaited        bool       // others start only when it is up
+	dormant        bool       // it does not start by itself
+	leftOutBecause string     // why the child is left out; empty if it is not
+	isPortable     bool       // it must not depend on the limits of this machine
+	isUnneeded     bool       // leftOutBecause is no fault
+	hosts          []hostName // further host names of a child with an image
+	dataFolders    []string   // the source says that these folders of the machine have its data
+	machinePaths   []string   // further paths of the machine that it uses, and that its keys may not show
 	// The restart policy that the child needs from its supervisor; zero for the default.
 	backoff tree.Backoff
 	window  time.Duration
@@ -157,6 +126,11 @@ func (e *yamlEntry) valueOf(key string) string { return cmp.Or(e.findKey(key), &
 
 func (e *yamlEntry) isEmpty() bool {
 	return e.value == "" && !slices.ContainsFunc(e.below, func(b *yamlEntry) bool { return !b.isEmpty() })
+}
+
+// hasExpandableText reports whether a value at or below e has a $(NAME) or a $$(, which a node would replace.
+func (e *yamlEntry) hasExpandableText() bool {
+	return len(expand.Names(e.value)) > 0 || strings.Contains(e.value, "$$(") || slices.ContainsFunc(e.below, (*yamlEntry).hasExpandableText)
 }
 
 // setKey sets a key, such as grace or limits.memory, to a YAML value. An empty value removes the key.
@@ -223,6 +197,25 @@ func (c *child) setEnv(name, value string, from *setting) {
 	c.setKey("env."+name, yamlQuote(value), from)
 }
 
+// The values of env_format. A child with env files always gets one, because the source says how its files are read.
+const (
+	plainEnvFormat   = "plain"
+	composeEnvFormat = "compose"
+)
+
+func (c *child) addEnvFile(path, format string, from *setting) {
+	c.appendToList("env_file", yamlQuote(path), from)
+	c.setKey("env_format", format, nil)
+}
+
+// keepTextLiteral lets text such as $(hostname) reach a program without an image. See escapeVariables for the others.
+func (c *child) keepTextLiteral() {
+	if !c.hasImage() && c.hasExpandableText() {
+		c.setKey("expand", "ports", nil)
+		c.addRemark("With expand: ports, $(NAME) reaches the program as it is written.")
+	}
+}
+
 // setReplicas sets the number of instances. It accepts any number, including 0 and 1.
 func (c *child) setReplicas(n int, from *setting) {
 	c.dormant = c.dormant || n == 0
@@ -259,15 +252,6 @@ func (c *child) suggestSignalToFirst(source string) {
 	c.addRemark("%s sends the stop signal only to the main process. If subprocesses must finish their tasks, add stop_signal_to: first", source)
 }
 
-// usualRetryDelay is the retry_after of a child whose source has no such setting.
-const usualRetryDelay = time.Minute
-
-// neverGiveUp makes the child start again however often it fails.
-func (c *child) neverGiveUp() {
-	c.anyRetryDelay = true
-	c.setKey("on_exhausted", retryAfter(usualRetryDelay), nil)
-}
-
 // retryAfter returns the value of on_exhausted that retries after a delay.
 func retryAfter(delay time.Duration) string {
 	return "{retry_after: " + formatDuration(max(delay, time.Second)) + "}"
@@ -288,7 +272,6 @@ const staysDownRemark = "As before, it is not restarted after a crash. To change
 func (c *child) mustFinishFirst() {
 	c.awaited = true
 	c.setKey("restart_type", "transient", nil)
-	c.setKey("on_exhausted", "escalate", nil)
 	*c.findOrAddKey("readiness") = yamlEntry{key: "readiness", value: `{exec: ["false"]}`}
 	c.addRemark("It is never ready, so the children after it wait until it has finished.")
 }

@@ -35,7 +35,6 @@ func must(t testing.TB, err error) {
 
 // TestFiles runs scripts: "write FILE" makes a file, and "import FILE" also prints its tree.
 func TestFiles(t *testing.T) {
-	t.Setenv("PATH", "") // no docker-compose
 	importAs(t, 0)
 	datadriven.Walk(t, "testdata/files", func(t *testing.T, script string) {
 		dir := t.TempDir()
@@ -50,7 +49,6 @@ func TestFiles(t *testing.T) {
 			}
 			o := Options{Node: "n1"}
 			d.MaybeScanArgs(t, "env", &o.Env)
-			d.MaybeScanArgs(t, "edition", &o.Edition)
 			data, err := os.ReadFile(Locate(path))
 			must(t, err)
 			text, _ := imported(t, path, string(data), o)
@@ -188,7 +186,6 @@ func TestDaemonThatDropsItsPrivilegesStartsAsRoot(t *testing.T) {
 }
 
 func TestSuggestsSignalToFirst(t *testing.T) {
-	t.Setenv("PATH", "") // no docker-compose
 	for _, c := range []struct {
 		file, source string
 		want         bool

@@ -119,9 +119,6 @@ func (c *child) findData(files envFiles) (data, maybe []string) {
 	if c.hasImage() { // its other keys have paths of the container
 		return c.findDataInHostMounts()
 	}
-	if c.runsInDocker {
-		return c.dataFolders, slices.DeleteFunc(c.machinePaths, func(name string) bool { return !mayHaveData(name) })
-	}
 	texts := c.listTextsWithPaths()
 	for _, name := range slices.Concat(c.machinePaths, c.textsOfKey("dir")) {
 		target, _ := filepath.EvalSymlinks(name) // it need not exist here

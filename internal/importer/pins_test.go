@@ -62,30 +62,26 @@ func TestProgramWithDataIsPinned(t *testing.T) {
 		{"compose", "services: {a: {image: a, volumes: ['/var/lib/notes:/n']}}\nx-selfware-volumes: {/var/lib/notes: host}", pinned},
 		{"compose", "services: {a: {image: a, volumes: ['/mnt/notes:/n']}}\nx-selfware-volumes: {/mnt/notes: host}", unsure},
 	} {
-		for edition := 1; edition <= 2; edition++ {
-			result, err := Import("-", []byte(c.text+"\n"), Options{Format: c.format, Edition: edition, Node: "n2"})
-			must(t, err)
-			parsed, err := spec.Parse("", []byte(result.Text))
-			must(t, err)
-			got, worker := free, firstWorker(parsed)
-			if worker.IsPinned() && slices.Equal(worker.Placement.Nodes, []string{"n2"}) {
-				got = pinned
-			} else if strings.Contains(result.Warnings, "add `move_after: never` and `nodes: [n2]`") && strings.Contains(result.Text, "cannot tell") {
-				got = unsure
-			}
-			if got != c.want {
-				t.Errorf("%q is %s, want %s:\n%s%s", c.text, got, c.want, result.Warnings, result.Text)
-			}
+		result, err := Import("-", []byte(c.text+"\n"), Options{Format: c.format, Node: "n2"})
+		must(t, err)
+		parsed, err := spec.Parse("", []byte(result.Text))
+		must(t, err)
+		got, worker := free, firstWorker(parsed)
+		if worker.IsPinned() && slices.Equal(worker.Placement.Nodes, []string{"n2"}) {
+			got = pinned
+		} else if strings.Contains(result.Warnings, "add `move_after: never` and `nodes: [n2]`") && strings.Contains(result.Text, "cannot tell") {
+			got = unsure
+		}
+		if got != c.want {
+			t.Errorf("%q is %s, want %s:\n%s%s", c.text, got, c.want, result.Warnings, result.Text)
 		}
 	}
 }
 
-func TestOnlyDockersOwnVolumePinsAService(t *testing.T) {
+func TestVolumePinsNoService(t *testing.T) {
 	const text = "services: {a: {image: a, environment: {DB: /var/lib/a}, volumes: ['data:/var/lib/a']}}\nvolumes: {data: {}}"
-	for edition, want := range map[int]bool{1: true, 2: false} {
-		if text, s := imported(t, "-", text, Options{Format: "compose", Edition: edition, Node: "n2"}); firstWorker(s).Stays != want {
-			t.Errorf("edition %d gives\n%s", edition, text)
-		}
+	if text, s := imported(t, "-", text, Options{Format: "compose", Node: "n2"}); firstWorker(s).Stays {
+		t.Errorf("got\n%s", text)
 	}
 }
 

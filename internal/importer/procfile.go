@@ -3,7 +3,9 @@ package importer
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 )
 
 var foremanReasons = []skipReason{
@@ -47,16 +49,34 @@ func fromProcfile(src *source, d *draft) error {
 		c := p.addProcess(m[1], m[2])
 		if c.id == "release" { // Heroku runs it once, before the others
 			c.mustFinishFirst()
+			c.setKey("on_exhausted", "escalate", nil)
 			continue
 		}
 		c.setEnv("PORT", fmt.Sprint(port), nil)
-		c.neverGiveUp()
 		p.applyFormation(c, m[2])
 		port += 100
 	}
 	p.options.noteUntakenSettings(&d.notes, foremanReasons)
 	d.setDefaultUser("foreman", false)
+	p.putReleaseFirst()
 	return nil
+}
+
+// putReleaseFirst lets the other processes start after release. They must not restart each other, or run release again.
+func (p *procfile) putReleaseFirst() {
+	if !p.d.isOrdered() {
+		return
+	}
+	release := slices.DeleteFunc(slices.Clone(p.d.children), func(c *child) bool { return !c.awaited })
+	others := slices.DeleteFunc(p.d.children, func(c *child) bool { return c.awaited })
+	for _, c := range others {
+		if len(others) > 1 {
+			c.group = "services"
+		} else {
+			c.setKey("on_exhausted", retryAfter(time.Minute), nil)
+		}
+	}
+	p.d.children = append(release, others...)
 }
 
 // readOptions reads the file .foreman, which has defaults for foreman's flags.
@@ -140,6 +160,7 @@ func (p *procfile) addProcess(name, command string) *child {
 	} else {
 		c.setKey("env_file", p.src.countExpansion(yamlList(p.envFiles)), nil)
 	}
+	c.setKey("env_format", plainEnvFormat, nil)
 	c.setFromSetting("grace", p.options.takeSetting("timeout"), asSeconds)
 	c.suggestSignalToFirst("foreman")
 	for _, quoted := range cachedRegexp(`\\.|"(\\.|[^"\\])*"|'[^']*'`).FindAllString(command, -1) {

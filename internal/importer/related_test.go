@@ -156,7 +156,7 @@ func TestProcfileGetsTheOptionsOfForeman(t *testing.T) {
 	for _, c := range []relatedCase{
 		{".foreman", "Procfile", map[string]string{"Procfile": lines, "a.env": "PORT=3000", "b.env": "",
 			".foreman": "env: a.env,b.env\nformation: web=2\ntimeout: 7\ncolor: true"},
-			[]string{"env_file: [DIR/a.env, DIR/b.env] grace: 7s", `PORT: "3000"`, "PORT=$((PORT + ", "replicas: 2", "id: mail pool: size: 0", "color=true (.foreman, line 4)"}},
+			[]string{"env_file: [DIR/a.env, DIR/b.env] env_format: plain grace: 7s", `PORT: "3000"`, "PORT=$((PORT + ", "replicas: 2", "id: mail pool: size: 0", "color=true (.foreman, line 4)"}},
 		{".env", "Procfile", map[string]string{"Procfile": lines, ".env": "PORT=\"3000\" # web\nA=\"secret\\n\"\nsecret\nB=\"\\\\n\""},
 			[]string{`PORT: "3100"`, ".env, line 2 has an escape", ".env, line 3 is not", "!line 4", "!secret", "foreman replaces $A"}},
 	} {

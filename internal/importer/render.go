@@ -98,9 +98,7 @@ func (p *treeWriter) suggestBackup(indent int, c *child) {
 func (d *draft) render() *treeWriter {
 	p, policy := new(treeWriter), restartPolicyFor(d.children...)
 	p.writeNotes(0, d.notes)
-	if d.edition != 0 {
-		p.writeLine(0, "edition: "+strconv.Itoa(d.edition), nil)
-	}
+	p.writeLine(0, "edition: 2", nil)
 	p.writeLine(0, "name: "+yamlQuote(d.name), nil)
 	if d.hasStages {
 		p.writeLine(0, "strategy: rest_for_one # each stage starts when the stage before it is up; a child that crashes restarts alone", nil)
@@ -124,15 +122,6 @@ func (d *draft) render() *treeWriter {
 		}
 	}
 	return p
-}
-
-// renderAlone renders a tree that has only c. It has edition 1, unless c has an image.
-func (d *draft) renderAlone(c *child) *treeWriter {
-	alone := &draft{name: d.name, children: []*child{c}}
-	if c.hasImage() {
-		alone.edition = d.edition
-	}
-	return alone.render()
 }
 
 func (p *treeWriter) writeGroup(name, policy string, all []*child) {

@@ -77,7 +77,7 @@ func (v *service) convertEnvironment() {
 			continue
 		}
 		file := v.expandSpecifiers(s.Text)
-		v.c.appendToList("env_file", yamlQuote(file), s)
+		v.c.addEnvFile(file, plainEnvFormat, s)
 		v.lateEnv = true
 		if len(v.env) > 0 {
 			v.dropVariablesSetInFile(strings.TrimPrefix(file, "-"))

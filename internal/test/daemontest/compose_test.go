@@ -111,7 +111,7 @@ func (s *shop) applyWithLogin(file string) {
 func (s *shop) importAndApply(edit string) {
 	s.T.Helper()
 	s.sh(fmt.Sprintf("sed -i %q %s/compose.yaml", edit, shopSource))
-	if warnings := s.operate("cd "+shopSource+"; sw import --edition 2 compose.yaml > shop.yaml", 0); strings.Contains(warnings, "warning") {
+	if warnings := s.operate("cd "+shopSource+"; sw import compose.yaml > shop.yaml", 0); strings.Contains(warnings, "warning") {
 		s.T.Errorf("import has warnings:\n%s", warnings)
 	}
 	s.applyWithLogin(shopSource + "/shop.yaml")

@@ -161,7 +161,7 @@ func TestNode(t *testing.T) {
 	for file, text := range map[string]string{
 		"Procfile":         "web: npm start",
 		"ecosystem.json":   `{"apps": [{"name": "web", "script": "npm", "args": "start", "env": {"PORT": 5000}, "kill_timeout": 10000}]}`,
-		"compose.yaml":     "services: {web: {build: ., entrypoint: npm start, environment: [PORT=5000]}}",
+		"compose.yaml":     "services: {web: {entrypoint: npm start, environment: [PORT=5000]}}",
 		"supervisord.conf": "[program:web]\ncommand=npm start\ndirectory=%(here)s\nenvironment=PORT=5000",
 	} {
 		t.Run(file, func(t *testing.T) {
@@ -177,22 +177,4 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => setTimeout(
 			m.expectLog("saved")
 		})
 	}
-}
-
-// A service without a command stays in its container. The test has a Docker daemon of its own.
-func TestContainer(t *testing.T) {
-	t.Setenv("DOCKER_HOST", "unix:///run/docker.sock")
-	m := newMachine(t)
-	m.write("/srv/docker.json", `{"data-root": "/srv/docker", "storage-driver": "vfs", "bridge": "none", "iptables": false}`)
-	m.sh("dockerd --config-file docker.json > docker.log 2>&1 &")
-	t.Cleanup(func() { m.sh("kill $(cat /run/docker.pid)") })
-	m.expect("docker info", "/srv/docker")
-	m.write("/srv/main", "trap 'echo saved; exit' TERM; echo hello $WHO; while sleep 0.1; do :; done")
-	m.sh(`tar -ch main /bin/sh /bin/sleep $(ldd /bin/sleep | grep -o '/[^ ]*') | docker import -c 'CMD ["/bin/sh", "/main"]' - app`)
-	m.write("/srv/compose.yaml", "services: {app: {image: app, network_mode: none, environment: [WHO=all], healthcheck: {test: test -e /main}}}")
-	m.start("compose.yaml", "app")
-	m.expectLog("hello all")
-	m.stop()
-	m.expectLog("saved")
-	m.sh(`test -z "$(docker ps -aq)"`)
 }

@@ -70,7 +70,7 @@ func (d *desk) deployRelease(variables string, wantCode int) string {
 		d.release = release
 	}
 	return d.operate(fmt.Sprintf(`cd %s; export DOCKER_CONFIG=%q REGISTRY=%s RELEASE=%s %s
-		sw import --edition 2 compose.yaml > desk.yaml
+		sw import compose.yaml > desk.yaml
 		sed -i 's|publish: 8080|&, url: http://%s|; s|- id: web|&\n        replicas: 1|' desk.yaml
 		echo 'update: {min_ready: 4s}' >> desk.yaml
 		sw apply desk.yaml --wait --timeout 4m`, deskSource, d.registry.DockerConfig, d.registry.Host, release, variables, deskHost), wantCode)

@@ -85,7 +85,7 @@ func (b *blog) runUnderCompose() {
 func (b *blog) importWithData() {
 	const copyData = "sw volumes import blog --compose compose.yaml"
 	b.planned("import", func() {
-		if out := b.operateInProject("sw import --edition 2 compose.yaml > blog.yaml", 0); strings.Contains(out, "warning") {
+		if out := b.operateInProject("sw import compose.yaml > blog.yaml", 0); strings.Contains(out, "warning") {
 			b.T.Errorf("import has warnings:\n%s", out)
 		}
 		if tree := b.operateInProject("cat blog.yaml", 0); !strings.Contains(tree, "volumes import blog --compose") {

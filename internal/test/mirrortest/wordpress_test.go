@@ -29,7 +29,7 @@ func (c *cluster) importBlog() {
 	check(c.t, runOnHost(fmt.Sprintf(`cd %s; cp -r %s/internal/test/daemontest/testdata/blog .; cd blog
 		for name in mariadb nginx wordpress; do docker import %[2]s/bin/wordpress/$name.tar debian-root/$name; done
 		COMPOSE_DOCKER_CLI_BUILD=0 docker-compose build
-		%s/selfware-node import --edition 2 compose.yaml >blog.yaml
+		%s/selfware-node import compose.yaml >blog.yaml
 		sed -i -E 's/^( *)- id: (db|wordpress)$/&\n\1  mirror: 512MiB\n\1  nodes: [n1, n2]/' blog.yaml`, c.dir, lab.Root(), programs)))
 	// The emulated guests need many minutes for the images, and for the files that WordPress copies into its volume.
 	_, err := c.tryCommandFor(time.Hour, "apply", filepath.Join(c.dir, "blog/blog.yaml"), "--wait", "--timeout", "45m")
