@@ -82,6 +82,7 @@ func TestKnownImageIsNotSentAgainForAnotherTree(t *testing.T) {
 func TestFormerlyShippedFileRestartsNoChildWithAVolume(t *testing.T) {
 	d := newFakeDocker(t)
 	d.write("code/old.env", []byte("A=1"))
+	d.write("code/.selfwareignore", []byte("!/old.env"))
 	file := d.file(strings.Replace(daemonShop, "expose: true", "volumes: {data: /data}, mounts: {/code: ./code}", 1))
 	var warnings string
 	d.opts.Warn = func(_, warning string) { warnings += warning + "\n" }

@@ -86,7 +86,13 @@ func NewTrackedCheck() func(name string) bool {
 	indexes := make(gitIndexes)
 	return func(name string) bool {
 		name, err := filepath.Abs(name)
-		return err == nil && indexes.tracksAny(resolveLinks(name))
+		if err != nil {
+			return false
+		}
+		name = resolveLinks(name)
+		index := indexes.findIndex(name)
+		_, isTrackedPlaceholder := slices.BinarySearch(index.placeholders, strings.TrimPrefix(name, index.dir+"/"))
+		return isTrackedPlaceholder || indexes.tracksAny(name)
 	}
 }
 

@@ -22,7 +22,7 @@
 //
 // # Faults
 //
-//   - A source is missing or invalid, or the caller lacks the rights: an error, and nothing is uploaded.
+//   - A source is missing, invalid or has private files, or the caller lacks the rights: an error, and nothing is uploaded.
 //   - A file changes during the upload, or too few nodes have room: an error, and nothing is applied.
 //   - The leader changes or a connection breaks: the upload continues with the blocks that are still missing. It gives
 //     up after a minute without progress.

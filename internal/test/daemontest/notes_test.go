@@ -83,8 +83,8 @@ func (n notes) applyWrongValue() {
 
 func (n notes) applyRefusedEdits() {
 	requireSame := n.watchServices()
-	n.applyProject("cp -r . ../risky; cd ../risky; echo KEY=live > live.env; export HOST=other.test", "--no-build --safe", 1,
-		deskHost+" is no longer served", "live.env begins to be shipped")
+	n.applyProject("cp -r . ../risky; cd ../risky; export HOST=other.test", "--no-build --safe", 1, deskHost+" is no longer served")
+	n.applyProject("cd ../risky; echo KEY=live > live.env", "--no-build --yes", 1, "/live.env is an env file")
 	n.applyProject("cp -r . ../broken; cd ../broken; echo RUN false >> Dockerfile", "", 1, "the build has failed")
 	n.applyProject("cd ../broken; sed -i 's/ db:/ store:/; /:.code/d' compose.yaml", "", 1, "db-data would be left unused")
 	requireSame()

@@ -120,7 +120,7 @@ func TestWhatADownloadBecomes(t *testing.T) {
 
 func TestWarningsAboutAnArchive(t *testing.T) {
 	got := strings.Join(mustOpenDownload(t, "a.tar", makeTar(t, file(".env", "A=1"), entryOfType(tar.TypeChar, "null", ""))).Warnings, "\n")
-	for _, want := range []string{`/a.tar: left out "null"`, `/a.tar: ".env" may contain secrets`, "remove it from the archive"} {
+	for _, want := range []string{`/a.tar: left out "null"`, `/a.tar: ".env" may contain secrets`} {
 		if !strings.Contains(got, want) || strings.Contains(got, "token") {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -4,6 +4,8 @@
 // A folder is read where it is. A single file or a download is first put into a private temporary folder, which
 // [Source.Close] removes.
 //
+// [Source.CheckPrivateFiles] finds the files of a local folder that must not be shipped by accident.
+//
 // # Guarantees
 //
 //   - Nothing looks inside a download before its checksum has been verified.

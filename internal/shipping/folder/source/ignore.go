@@ -31,6 +31,7 @@ func isAlwaysLeftOut(entry string) bool { return slices.Contains(alwaysLeftOut, 
 // ignoreRules decides which entries of a local folder are left out.
 type ignoreRules struct {
 	dir      string
+	treeFile string          // as in Options
 	leftOut  map[string]bool // relative to dir
 	patterns *gitignore.Matcher
 	includes func(dir, entry string) bool // as in Options
@@ -38,7 +39,7 @@ type ignoreRules struct {
 
 // newIgnoreRules returns the rules for dir, which must be an absolute path without links.
 func newIgnoreRules(dir string, opts Options) *ignoreRules {
-	r := &ignoreRules{dir: dir, leftOut: make(map[string]bool), patterns: gitignore.New(""), includes: opts.Includes}
+	r := &ignoreRules{dir: dir, treeFile: opts.TreeFile, leftOut: make(map[string]bool), patterns: gitignore.New(""), includes: opts.Includes}
 	for _, file := range append([]string{opts.TreeFile}, opts.LeftOut...) {
 		if file != "" {
 			r.leaveOutFile(file)

@@ -173,30 +173,6 @@ func TestPipesAreNeverOpened(t *testing.T) {
 	expectError(t, err, `"pipe\x1b": it is neither a folder nor a regular file`)
 }
 
-func TestWarningsAboutSecrets(t *testing.T) {
-	const header = "-----BEGIN EC PRIVATE" + " KEY-----"
-	data := strings.Repeat("QUJD", 30)
-	for _, c := range []struct{ name, content, want string }{
-		{"sub/.env", "A=1", `"sub/.env" may contain secrets`},
-		{".env.production", "A=1", "may contain secrets"},
-		{"id_ed25519", "x", `"id_ed25519" may contain a private key`},
-		{"tls.key", "x", "may contain a private key"},
-		{"both.pem", "-----BEGIN CERTIFICATE-----\n" + data + "\n" + header + "\r\n" + data, "may contain a private key"},
-		{"account.json", `{"private_key": "` + header + `\n` + data, "may contain a private key"},
-		{".env.example", "A=1", ""},
-		{"id_ed25519.pub", "x", ""},
-		{"cert.pem", "-----BEGIN CERTIFICATE-----\n" + data, ""},
-		{"parser.js", `const header = "` + header + `"; // ` + data, ""},
-	} {
-		dir := makeFolder(t, map[string]string{c.name: c.content, "ignored/.env": "A=1", ignoreFile: "ignored"})
-		got := strings.Join(mustOpenPath(t, dir, Options{}).Warnings, "\n")
-		hasAdvice := strings.Contains(got, "secret set") && strings.Contains(got, ignoreFile)
-		if !strings.Contains(got, c.want) || hasAdvice != (c.want != "") || strings.Contains(got, "ignored/") {
-			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
-		}
-	}
-}
-
 func TestOpenStopsWhenCancelled(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
