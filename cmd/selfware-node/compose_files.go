@@ -118,7 +118,7 @@ func (in *composeInput) convertProject(c *cli.Context, cl *client.Client) (*comp
 		}
 	}
 	printWarnings(c, in.file, reservedVariableWarnings(p.Tree))
-	printWarnings(c, in.file, portAndSecretWarnings(p, cl != nil))
+	printWarnings(c, in.file, portAndSecretWarnings(p))
 	return p, nil
 }
 

@@ -15,17 +15,16 @@ func publishedDatabaseWarnings(t tree.Spec) (warnings []string) {
 			warnings = append(warnings, "warning: "+warning)
 		}
 		for _, port := range composedeploy.ListPublishedDatabasePorts(p) {
-			warnings = append(warnings, fmt.Sprintf("warning: %s; if only the cluster needs it, remove `publish` from its port %s",
-				composedeploy.DescribePublishedDatabase(child, port), port.Name))
+			warnings = append(warnings, fmt.Sprintf("warning: port %d of the database %s will be published on all nodes, so other machines can reach it; "+
+				"if only the cluster needs it, remove `publish` from its port %s", port.Publish, child, port.Name))
 		}
 	}
 	return warnings
 }
 
-// portAndSecretWarnings returns the warnings about the published databases and the secret files of a Compose project.
-// listsRisks is true if the command goes on to list the risky changes.
-func portAndSecretWarnings(p *composedeploy.Project, listsRisks bool) (warnings []string) {
-	for _, warning := range append(p.WarnOfPublishedDatabases(listsRisks), p.WarnOfByteOrderMarks()...) {
+// portAndSecretWarnings returns the warnings about the exposed databases and the secret files of a Compose project.
+func portAndSecretWarnings(p *composedeploy.Project) (warnings []string) {
+	for _, warning := range append(p.WarnOfDatabasesOnHostNetwork(), p.WarnOfByteOrderMarks()...) {
 		warnings = append(warnings, "warning: "+show.Clean(warning))
 	}
 	return warnings

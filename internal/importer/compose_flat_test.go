@@ -170,3 +170,14 @@ func TestTwoDatabasesOnOneVolumeAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestCapabilitiesOfTheExtensionAreForEveryUser(t *testing.T) {
+	for keys, want := range map[string]bool{
+		"user: app": true, "capabilities: [kill]": false, "capabilities: null": false, "capabilities_for: root, capabilities: [kill]": true,
+	} {
+		p := mustConvertFlat(t, writeFlatProject(t), "cap_drop: [NET_RAW], x-selfware: {"+keys+"}")
+		if strings.Contains(p.Text, "capabilities_for: root") != want {
+			t.Errorf("%s gives\n%s", keys, p.Text)
+		}
+	}
+}

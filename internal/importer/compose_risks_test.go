@@ -75,7 +75,7 @@ func TestRisksOfLostAddresses(t *testing.T) {
 		{at("http://a.test"), at("https://a.test"), nil},
 		{at("http://a.test"), at("http://a.test/shop"), []string{"http://a.test is no longer served"}},
 		{at("http://a.test/shop"), at("http://a.test"), nil},
-		{"ports: ['81:80']", "ports: ['82:80']", []string{"keep `81:80`"}},
+		{"ports: ['81:80']", "ports: ['82:80']", []string{"write `0.0.0.0:81:80`"}},
 		{"ports: ['81:80']", "ports: ['81:8000']", nil},
 		{"ports: ['80:80']", at("http://a.test"), nil},
 	})
@@ -120,7 +120,7 @@ func TestCoveringOrIgnoringARestoredVolumeIsARisk(t *testing.T) {
 func TestAdviceForVolumesWorksWhenFollowed(t *testing.T) {
 	dir := writeFlatProject(t)
 	convert := func(keys string) *composedeploy.Project {
-		p, text := convertFlat(dir, imageCase{keys: "ports: ['81:81'], " + keys}, compose.Flags{})
+		p, text := convertFlat(dir, imageCase{keys: "ports: ['0.0.0.0:81:81'], " + keys}, compose.Flags{})
 		if p == nil {
 			t.Fatalf("%s: %s", keys, text)
 		}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
-	"github.com/selfware/selfware/internal/operator/risk"
 )
 
 func mustConvertFlat(t *testing.T, dir, keys string) *composedeploy.Project {
@@ -20,58 +19,6 @@ func mustConvertFlat(t *testing.T, dir, keys string) *composedeploy.Project {
 	return p
 }
 
-func TestPublishedPortOfADatabaseGetsAWarning(t *testing.T) {
-	dir := writeFlatProject(t)
-	for keys, isDatabase := range map[string]bool{
-		"image: postgres:16":                             true,
-		"image: docker.io/bitnami/redis:7":               true,
-		"image: own, volumes: ['d:/var/lib/mysql']":      true,
-		"image: own, volumes: ['/srv/db:/data/db']":      true,
-		"image: own, tmpfs: [/var/lib/postgresql/data]":  true,
-		"image: own, volumes: ['d:/var/lib/mysql:ro']":   false,
-		"image: postgres-exporter, volumes: ['d:/data']": false,
-
-		"image: memcached": true,
-		"image: 'mcr.microsoft.com/mssql/server:2022-latest'": true,
-		"image: quay.io/coreos/etcd":                          true,
-		"image: redis/redis-stack":                            true,
-		"image: vaultwarden/server":                           false,
-
-		"image: own, command: 'nice -n 5 redis-server'":                 true,
-		"image: own, entrypoint: [/usr/lib/postgresql/16/bin/postgres]": true,
-		"image: own, command: [sh, -c, 'initdb; exec postgres -D /d']":  true,
-		"image: own, command: [sh, -c, 'cd /d&&memcached']":             true,
-		"image: own, command: 'app --user postgres --cache memcached'":  false,
-		"image: own, command: 'app --sockets /run/mysqld'":              false,
-	} {
-		p := mustConvertFlat(t, dir, keys+", ports: ['15432:5432']")
-		warnings := strings.Join(p.WarnOfPublishedDatabases(true), "\n")
-		if strings.Contains(warnings, "port 15432 of the database a will be published") != isDatabase {
-			t.Errorf("%s: the warnings are %q", keys, warnings)
-		}
-		if risks := composedeploy.ListRisks(composedeploy.Comparison{Comparison: risk.Comparison{Next: p.Tree}, Services: p.Services}); risks != nil {
-			t.Errorf("%s: the risks are %v", keys, risks)
-		}
-		if advice := regexp.MustCompile("`(.*)`").FindStringSubmatch(warnings); isDatabase {
-			p = mustConvertFlat(t, dir, keys+", ports: ['"+advice[1]+"']")
-			if strings.Contains(p.Text, "publish:") || p.WarnOfPublishedDatabases(false) != nil {
-				t.Errorf("after the advice %s, the tree is\n%s", advice[1], p.Text)
-			}
-		}
-	}
-}
-
-func TestPublishedPortOfADatabaseIsNamedOnce(t *testing.T) {
-	p := mustConvertFlat(t, writeFlatProject(t), "image: redis, x-selfware: {ports: {db: {listen: 6379, publish: 6379}, ui: {listen: 80, url: 'http://a.test'}}}")
-	if got := p.WarnOfPublishedDatabases(true); got != nil {
-		t.Errorf("a port that is a risk has the warnings %q", got)
-	}
-	p.Running = p.Tree
-	if got := p.WarnOfPublishedDatabases(true); len(got) != 1 || !strings.Contains(got[0], "its port db in x-selfware; a deploy asks once") {
-		t.Errorf("a port that stays published has the warnings %q", got)
-	}
-}
-
 func TestDatabaseOnTheHostNetworkGetsAWarning(t *testing.T) {
 	dir := writeFlatProject(t)
 	for keys, isExposed := range map[string]bool{
@@ -81,7 +28,7 @@ func TestDatabaseOnTheHostNetworkGetsAWarning(t *testing.T) {
 		"image: redis, command: 'redis-server --bind 127.0.0.1'": false,
 		"image: own": false,
 	} {
-		warnings := strings.Join(mustConvertFlat(t, dir, keys+", network_mode: host").WarnOfPublishedDatabases(true), "\n")
+		warnings := strings.Join(mustConvertFlat(t, dir, keys+", network_mode: host").WarnOfDatabasesOnHostNetwork(), "\n")
 		if strings.Contains(warnings, "(usually 6379) will be published") != isExposed || !isExposed && warnings != "" {
 			t.Errorf("%s: the warnings are %q", keys, warnings)
 		}

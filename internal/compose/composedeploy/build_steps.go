@@ -107,15 +107,23 @@ func (p *Project) isBase(image string) bool {
 	})
 }
 
-// mayBuildOn reports whether the settings or the Dockerfile of b may refer to the image of base.
-func (p *Project) mayBuildOn(b, base Build) bool {
-	build := b.Settings.Get("build")
+// readDockerfile returns the Dockerfile of a service, or "" if it has none on this machine.
+func readDockerfile(s *compose.Service) string {
+	build := s.Settings.Get("build")
+	if inline := build.Get("dockerfile_inline").Text; inline != "" || s.BuildContext == "" {
+		return inline
+	}
 	file := cmp.Or(build.Get("dockerfile").Text, "Dockerfile")
 	if !filepath.IsAbs(file) {
-		file = filepath.Join(b.BuildContext, file)
+		file = filepath.Join(s.BuildContext, file)
 	}
 	data, _ := readSmallFile(file) // Compose reports a missing Dockerfile
-	text := cmp.Or(build.Get("dockerfile_inline").Text, string(data)) + "\n" + p.formatBuild(b, nil)
+	return string(data)
+}
+
+// mayBuildOn reports whether the settings or the Dockerfile of b may refer to the image of base.
+func (p *Project) mayBuildOn(b, base Build) bool {
+	text := readDockerfile(b.Service) + "\n" + p.formatBuild(b, nil)
 	name := filepath.Base(base.Image[:max(0, strings.LastIndex(base.Image, ":"))])
 	isNamed := regexp.MustCompile(`(?i)(\bfrom[\s=]+(--\S+\s+)?|docker-image://)(\S+/)?` + regexp.QuoteMeta(name) + `[\s:,"]`).MatchString(text)
 	isUnknown := b.BuildContext == "" || regexp.MustCompile(`(?im)^\s*from\s+(--\S+\s+)?([^-\s:][^\s:]*)?\$`).MatchString(text)

@@ -1,47 +1,98 @@
 package composedeploy
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file recognizes databases for warnings only. It knows more of them than composedata.IsDatabase, which decides
-// conversions and refusals, and therefore cannot grow.
+// This file recognizes databases and caches, so that their ports stay closed. It knows more of them than
+// composedata.IsDatabase, which decides what becomes of stored files, and therefore cannot grow.
 
-// databaseServer describes a common database. Its images have no registry and no tag. Both lists are separated by spaces.
+// databaseServer describes a common database or cache. Its images have no registry and no tag. Both lists are separated by
+// spaces, and begin with the usual name.
 type databaseServer struct {
 	port             int
 	images, programs string
 }
 
 var databaseServers = []databaseServer{
-	{5432, "postgres postgresql postgis pgvector timescaledb timescaledb-ha paradedb pgbouncer", "postgres postmaster pgbouncer"},
+	{5432, "postgres postgresql postgis pgvector pgvecto-rs pgautoupgrade timescaledb timescaledb-ha paradedb citus", "postgres postmaster"},
+	{6432, "pgbouncer pgcat", "pgbouncer"},
 	{3306, "mysql mariadb mysql-server percona percona-server percona-xtradb-cluster mariadb-galera", "mysqld mysqld_safe mariadbd mariadbd-safe"},
-	{27017, "mongo mongodb mongodb-community-server percona-server-mongodb ferretdb", "mongod mongos"},
-	{6379, "redis redis-stack redis-stack-server redismod valkey keydb dragonfly", "redis-server redis-stack-server valkey-server keydb-server dragonfly"},
+	{27017, "mongo mongodb mongodb-community-server mongodb-enterprise-server mongodb-atlas-local percona-server-mongodb ferretdb", "mongod mongos"},
+	{6379, "redis redis-stack redis-stack-server redis-cluster redismod valkey valkey-bundle keydb dragonfly garnet",
+		"redis-server redis-stack-server valkey-server keydb-server dragonfly"},
+	{26379, "redis-sentinel valkey-sentinel", "redis-sentinel valkey-sentinel"},
 	{11211, "memcached", "memcached"},
 	{1433, "mssql/server mssql/rhel/server mssql-server-linux azure-sql-edge", "sqlservr"},
 	{1521, "oracle-xe oracle-free database/express database/free database/enterprise", ""},
+	{3050, "firebird", ""},
 	{2379, "etcd", "etcd"},
 	{2181, "zookeeper cp-zookeeper", ""},
 	{26257, "cockroach", "cockroach"},
+	{5433, "yugabyte", "yugabyted"},
 	{9042, "cassandra scylla", "cassandra scylla"},
 	{8123, "clickhouse clickhouse-server", "clickhouse-server"},
 	{5984, "couchdb", "couchdb"},
 	{8091, "couchbase couchbase/server", "couchbase-server"},
 	{8529, "arangodb", "arangod"},
 	{28015, "rethinkdb", "rethinkdb"},
+	{8000, "surrealdb", ""},
+	{8000, "dynamodb-local", ""},
 	{7687, "neo4j memgraph", "neo4j memgraph"},
 	{8086, "influxdb", "influxd"},
-	{9200, "elasticsearch opensearch", "elasticsearch opensearch"},
+	{8812, "questdb", ""},
+	{9200, "elasticsearch elasticsearch-oss opensearch", "elasticsearch opensearch"},
 	{8983, "solr", "solr"},
+	{7700, "meilisearch", "meilisearch"},
+	{8108, "typesense", "typesense-server"},
 	{6333, "qdrant", "qdrant"},
-	{5672, "rabbitmq", "rabbitmq-server"},
+	{19530, "milvus", ""},
+	{8080, "weaviate", ""},
+	{8000, "chromadb/chroma chroma-core/chroma", ""},
+}
+
+// IsDatabasePort reports whether an entry of a service's ports leads to a database or a cache.
+func IsDatabasePort(s *compose.Service, port compose.Port) bool {
+	base, command := findBaseImage(readDockerfile(s)), slices.Concat(s.Entrypoint.Words, s.Command.Words)
+	// An image of another name may have a web server beside its database.
+	isWebPort := strings.HasPrefix(layout.PortName(port.Target, port.Protocol, func(string) bool { return false }), "http")
+	for _, server := range databaseServers {
+		if server.hasImage(s.Image) || server.hasImage(base) || server.listensOn(s, port) || !isWebPort && server.isStartedBy(command) {
+			return true
+		}
+	}
+	return !isWebPort && slices.ContainsFunc(s.Mounts, func(m compose.Mount) bool { // any program may have a folder /data/db
+		return !m.IsReadOnly && strings.HasPrefix(m.Target, "/var/lib/") && composedata.IsDatabase("", m.Target)
+	})
+}
+
+// listensOn reports whether an entry has the server's usual port. Web servers use ports such as 8123 too, so those count only
+// if the name of the service or of its image mentions the server.
+func (s databaseServer) listensOn(service *compose.Service, port compose.Port) bool {
+	name, _, _ := strings.Cut(s.images, " ")
+	mayBeWebPort := s.port >= 8000 && s.port < 9000
+	return port.Target == s.port && port.Protocol == "tcp" && (!mayBeWebPort || strings.Contains(service.Name+" "+service.Image, name))
+}
+
+var fromInstruction = regexp.MustCompile(`(?im)^\s*from\s+(?:--\S+\s+)?(\S+)(?:[ \t]+as[ \t]+(\S+))?`)
+
+// findBaseImage returns the image on which the last stage of a Dockerfile is built, or "".
+func findBaseImage(dockerfile string) (image string) {
+	imageOfStage := make(map[string]string)
+	for _, m := range fromInstruction.FindAllStringSubmatch(dockerfile, -1) {
+		image = cmp.Or(imageOfStage[m[1]], m[1])
+		imageOfStage[m[2]] = image
+	}
+	return image
 }
 
 // recognizeDatabase reports whether the image, the command or a data folder of a program is that of a database. usualPort is 0

@@ -33,7 +33,16 @@ func (a composeAdvisor) AdvisePortSetting(id, port, setting string) string {
 }
 
 func (composeAdvisor) AdvisePublishing(port tree.Port) string {
-	return fmt.Sprintf("keep `%d:%d` in its ports, and give that port no url", port.Publish, max(port.Inside, port.Listen))
+	return "write `" + FormatOpenPort(port.Publish, max(port.Inside, port.Listen), string(port.Protocol)) + "` in its ports, and give that port no url"
+}
+
+// FormatOpenPort returns the entry of ports that other machines can reach, even on a database.
+func FormatOpenPort(published, target int, protocol string) string {
+	entry := fmt.Sprintf("0.0.0.0:%d:%d", published, target)
+	if protocol == "udp" {
+		entry += "/udp"
+	}
+	return entry
 }
 
 func (composeAdvisor) AdviseMounting(volume string) string {

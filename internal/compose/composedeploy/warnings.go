@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/internal/operator/risk"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -17,11 +16,6 @@ func ListPublishedDatabasePorts(p *tree.Program) []tree.Port {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(p.Ports), func(port tree.Port) bool { return port.Publish == 0 })
-}
-
-// DescribePublishedDatabase returns the first half of the warning about a port from ListPublishedDatabasePorts.
-func DescribePublishedDatabase(child string, port tree.Port) string {
-	return fmt.Sprintf("port %d of the database %s will be published on all nodes, so other machines can reach it", port.Publish, child)
 }
 
 // WarnOfDatabaseOnHostNetwork returns a warning if a program is a database in a container without a network of its own.
@@ -39,32 +33,12 @@ func WarnOfDatabaseOnHostNetwork(child string, p *tree.Program, setting string) 
 		"if only the cluster needs it, remove `%s`, or let it listen only on 127.0.0.1", child, port, setting)}
 }
 
-// WarnOfPublishedDatabases returns a warning for each published port of a database. With omitRisks, it leaves out the ports
-// that ListRisks names.
-func (p *Project) WarnOfPublishedDatabases(omitRisks bool) (warnings []string) {
-	before := indexWorkers(p.Running.Children)
+// WarnOfDatabasesOnHostNetwork returns the warnings of WarnOfDatabaseOnHostNetwork for all services.
+func (p *Project) WarnOfDatabasesOnHostNetwork() (warnings []string) {
 	for _, c := range p.Tree.Children {
 		warnings = append(warnings, WarnOfDatabaseOnHostNetwork(c.ID, c.Program, "network_mode: host")...)
-		for _, port := range ListPublishedDatabasePorts(c.Program) {
-			isRisk := hasURL(p.Running, p.Tree) && !risk.PublishesPort(before[c.ID], port)
-			if !omitRisks || !isRisk {
-				warnings = append(warnings, DescribePublishedDatabase(c.ID, port)+"; if only the cluster needs it, "+p.adviseUnpublishing(c.ID, port)+
-					"; a deploy asks once before it closes a published port")
-			}
-		}
 	}
 	return warnings
-}
-
-func (p *Project) adviseUnpublishing(id string, port tree.Port) string {
-	if s := p.Services[id]; s != nil && !s.Settings.Get("x-selfware").Get("ports").Get(port.Name).Get("publish").IsNull {
-		return "remove `publish` from its port " + port.Name + " in x-selfware"
-	}
-	entry := fmt.Sprintf("127.0.0.1:%d:%d", port.Publish, max(port.Inside, port.Listen))
-	if port.Protocol == tree.ProtocolUDP {
-		entry += "/udp"
-	}
-	return "change its entry in ports to `" + entry + "`"
 }
 
 // WarnOfByteOrderMarks returns a warning for each secret whose file begins with a byte order mark.
