@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/internal/test/imagetest"
@@ -138,4 +139,30 @@ func TestFileOfAVolumeAsSubfolder(t *testing.T) {
 	if kept, _ := os.ReadFile(file); got != "first\nsecond\n" || string(kept) != got {
 		t.Errorf("the program wrote %q, and the volume has %q", got, kept)
 	}
+}
+
+func TestCapabilitiesForRootGiveOtherUsersNone(t *testing.T) {
+	const script, none, chown = "grep CapEff /proc/self/status | cut -f 2", "0000000000000000", "0000000000000001"
+	s := newImageStore(t, imagetest.Options{Config: layout.Config{User: "app"}})
+	g := newRig(t, Config{Store: s})
+	for _, c := range []struct {
+		key, user string
+		forRoot   bool
+		want      string
+	}{{"of-image", "", true, none}, {"numbered", "1234", true, none}, {"root", "root", true, chown}, {"for-all", "", false, chown}} {
+		spec := s.spec(script + "; exec sleep 1000")
+		spec.Key, spec.Name, spec.User = c.key, c.key, c.user
+		spec.Capabilities, spec.Container.CapabilitiesForRoot = &Only{List: []string{"chown"}}, c.forRoot
+		g.start(spec)
+		g.wait(c.key, Up)
+		if got := strings.TrimSpace(g.output(c.key, "stdout", nil)); got != c.want {
+			t.Errorf("%s has the capabilities %s, want %s", c.key, got, c.want)
+		}
+		if got, _ := g.execIn(spec, script, nil); got != c.want {
+			t.Errorf("a command in %s has the capabilities %s, want %s", c.key, got, c.want)
+		}
+		g.Stop(c.key, "test")
+		g.wait(c.key, Exited)
+	}
+	g.expectNothingLeft(s)
 }

@@ -43,13 +43,14 @@ func TestDefaultsOfAContainer(t *testing.T) {
 
 func TestKeysThatMakeAContainerBehaveAsInDocker(t *testing.T) {
 	const secrets = "secrets: {a: t/a, b: {secret: t/b}, key: {secret: t/key, mode: 400, owner: 70}}"
-	p := parseAndRoundTrip(t, "{name: t, children: [{id: a, image: app, init: true, stop_signal_to: first, "+secrets+"}]}").Children[0].Program
+	p := parseAndRoundTrip(t, "{name: t, children: [{id: a, image: app, init: true, stop_signal_to: first, capabilities: [kill], capabilities_for: root, "+secrets+"}]}").Children[0].Program
 	c := p.Container
-	if !c.Init || !c.SignalsFirst || len(p.Secrets) != 3 || len(c.SecretAccess) != 1 || c.SecretAccess["key"] != (tree.FileAccess{Owner: "70", Mode: 0o400}) {
+	if !c.Init || !c.SignalsFirst || !c.CapabilitiesForRoot || len(p.Secrets) != 3 || len(c.SecretAccess) != 1 || c.SecretAccess["key"] != (tree.FileAccess{Owner: "70", Mode: 0o400}) {
 		t.Errorf("got %v and %+v", p.Secrets, c)
 	}
 	for keys, want := range map[string]string{
 		"run: a, " + secrets:                               "secrets.key: owner, group and mode are for containers",
+		"run: a, capabilities_for: root":                   `"capabilities_for" is for containers`,
 		"run: a, init: true":                               `"init" is for containers`,
 		"image: a, init: true, stop_signal_to: all":        "with init, the stop signal goes only to the first process",
 		"image: a, secrets: {k: {secret: t/k, mode: 0}}":   "lets someone read the file",
