@@ -55,6 +55,7 @@ func TestPortOfADatabaseStaysInsideTheCluster(t *testing.T) {
 		"image: postgres, ports: [{target: 5432, published: 5433, host_ip: '::'}]":   {5433},
 		"image: postgres, ports: ['5432:5432', '0.0.0.0:5432:5432', '5433:5432']":    {5432},
 		"image: postgres, ports: ['127.0.0.1:5432:5432', '5432:5432']":               nil,
+		"image: mongo, ports: ['0.0.0.0:27017:27017', '27017-27018:27017-27018']":    {27017},
 		"image: nginx, ports: ['8080:80']":                                           {8080},
 		"image: own, ports: ['5432:80']":                                             {5432},
 		"build: app, ports: ['4000:4000']":                                           {4000},
