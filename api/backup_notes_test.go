@@ -66,3 +66,22 @@ func TestPasswordInTheAddressOfARepository(t *testing.T) {
 	expect("Applied")(ask("PUT", "/v1/trees/shop", shopWith("ann"), admin))
 	expect("ann:***@host")(ask("GET", "/v1/trees/shop/diff", "", operator))
 }
+
+func TestMistakesInTheVariablesOfABackup(t *testing.T) {
+	w := newWorld(t, 1)
+	ask, admin := w.nodes[0].tls(t), w.grant(access.Grant{Name: "admin", Role: access.Admin})
+	for variable, want := range map[string]string{
+		"RESTIC_REPOSITORY: 'rest:http://ann:hunter2@host/'":   "RESTIC_REPOSITORY in backup.env has a password",
+		"RESTIC_FLAGS: '--no-cache -r s3:key:hunter2@host/a'":  "RESTIC_FLAGS in backup.env has a password",
+		`RESTIC_FLAGS: '--repo="s3:key:hunter2@host/a"'`:       "RESTIC_FLAGS in backup.env has a password",
+		"RESTIC_FLAGS: --no-cache --host x":                    "RESTIC_FLAGS in backup.env has --host",
+		`RESTIC_FLAGS: '-o sftp.command="ssh -H a@b -s sftp"'`: "",
+		"RESTIC_BACKUP_FLAGS: --host x --tag a:b@c":            "",
+	} {
+		file := "name: shop\nchildren: [{id: db, run: x, volumes: data, backup: {schedule: manual, to: /r, env: {RESTIC_PASSWORD: x, " + variable + "}}}]"
+		code, body := ask("PUT", "/v1/trees/shop", file, admin)
+		if (code < 300) != (want == "") || !strings.Contains(body, want) || strings.Contains(body, "hunter2") {
+			t.Errorf("%s: got %d %s, want %q", variable, code, body, want)
+		}
+	}
+}

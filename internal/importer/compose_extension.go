@@ -114,7 +114,7 @@ func (s *composeService) applyExtension() {
 		case slices.Contains(siteKeys, v.Key):
 			forSite = append(forSite, v)
 		case v.Key == "backup":
-			s.checkRepositoryAddress(v.Get("to"))
+			s.checkRepository(v)
 			s.c.setKey(v.Key, formatFlow(s.moveBackupValuesToSecrets(v)), settingOf(v))
 		case v.Key == "scratch" && !v.IsNull:
 			for _, target := range settingOf(v).itemTexts() {
@@ -159,9 +159,14 @@ func (e *yamlEntry) replaceKey(v *compose.Value) {
 	}
 }
 
-// checkRepositoryAddress refuses an address with a password, because only the variables of a backup are encrypted.
-func (s *composeService) checkRepositoryAddress(to *compose.Value) {
-	if repoaddress.Password(to.Text) != "" {
+// checkRepository refuses wrong flags of restic, and a password in an address that does not become a secret.
+func (s *composeService) checkRepository(backup *compose.Value) {
+	for _, v := range backup.Get("env").Items {
+		if err := repoaddress.CheckVariable(v.Key, v.Text); err != nil && v.Template == "" {
+			s.p.flat.addError("%s (%s): %v", s.Name, formatPosition(v.File, v.Line), err)
+		}
+	}
+	if to := backup.Get("to"); repoaddress.Password(to.Text) != "" {
 		s.p.flat.addError("%s (%s): backup.to has a password, which would not be encrypted; %s",
 			s.Name, formatPosition(to.File, to.Line), repoaddress.Advise(to.Text, `"${BACKUP_LOGIN}"`))
 	}

@@ -77,6 +77,8 @@ func TestFlatErrorsSayWhatToAdd(t *testing.T) {
 		"\n x-selfware: {miror: 1GiB}":                      "a (line 2): ",
 		"ports: [1, 2], x-selfware: {url: 'http://a.test'}": `{ports: {app: {listen: 1, url: "http://a.test"}}}`,
 		"x-selfware: {backup: {to: 'rest:http://ann:$PW@host/'}}":                         `add RESTIC_REST_PASSWORD: "${`,
+		"x-selfware: {backup: {schedule: manual, env: {RESTIC_FLAGS: --host x}}}":         "has --host",
+		"x-selfware: {backup: {schedule: manual, env: {RESTIC_FLAGS: '-r s3:a:b@c/d'}}}":  "has a password",
 		"ports: ['443:1'], x-selfware: {ports: {web: {listen: 2, url: 'http://a.test'}}}": "publishes port 443",
 	} {
 		if p, text := convertFlat(dir, imageCase{keys: keys}, compose.Flags{}); p != nil || !strings.Contains(text, want) {
