@@ -22,7 +22,7 @@ var (
 	shellWord = regexp.MustCompile(`(?:[^\s'"]|'[^']*'|"[^"]*")+`)
 	operators = []string{"&&", "||", "|", ";", "&"}
 	quotes    = strings.NewReplacer(`'`, "", `"`, "")
-	redirect  = regexp.MustCompile(` [<>] \S+`)
+	redirect  = regexp.MustCompile(` (<|>>?) \S+`)
 	assigned  = regexp.MustCompile(`^[A-Z_]+=`)
 )
 
