@@ -229,6 +229,7 @@ func TestWorkerWaitsForLostHomeUntilLossIsAccepted(t *testing.T) {
 	c.expectWaitsFor("shop/db", "its volume shop/pg is on n1, which is lost")
 	c.expectRefusal(verbCommand("move", "shop/db", "n2"), "n1 is not running")
 	leave := fsm.Command{Type: fsm.TypeNodeLeft, Node: &fsm.NodeRef{ID: "n1"}, Lose: []string{"shop/pg"}}
+	c.expectRefusal(leave, "restore a backup with volumes restore")
 	c.expectRefusal(leave, "on another node with volumes import --replace, or give up the data with --lose shop/wal")
 	c.expectRefusal(volumeCommand(fsm.VolumeChange{Op: fsm.VolumeImport, Volumes: []string{"shop/gp"}, Node: "n3", Replace: true}), "there is no volume")
 	c.expectVolumes("shop/pg@n1 shop/wal@n1")

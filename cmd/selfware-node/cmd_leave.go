@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/view"
 )
 
 func leaveCommand() *cli.Command {
@@ -23,7 +26,8 @@ func leaveCommand() *cli.Command {
 			"   left can come back only as a new node, so use drain for temporary maintenance. The command asks for\n" +
 			"   confirmation only in a terminal. With fewer than three nodes, the cluster cannot survive the loss of its leader.\n\n" +
 			"   A node that has volumes cannot leave. Drain it, or name each volume with --lose. A child whose volume is\n" +
-			"   lost starts on another node with an empty volume.",
+			"   lost starts on another node with an empty volume. A running node cannot leave either while `status` lists\n" +
+			"   stranded copies on it, except with --stolen.",
 		Flags: []cli.Flag{
 			yesFlag(),
 			&cli.StringSliceFlag{Name: "lose", Usage: "give up the data in this `VOLUME` or backup of the node; may be repeated"},
@@ -57,6 +61,10 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
+	advice, err := checkStoreOfLeaver(c, cl, st, d.node)
+	if err != nil {
+		return err
+	}
 	if c.IsSet("lose") {
 		warnOfLostHomes(c, cl, c.StringSlice("lose")...)
 	}
@@ -71,7 +79,7 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "%s\nIts data dir is no longer needed.\n", done.Message)
+	fmt.Fprintf(c.App.Writer, "%s\n%s\n", done.Message, advice)
 	if c.Bool("stolen") {
 		if err := revokeStolenKeys(c, cl); err != nil {
 			return err
@@ -81,6 +89,38 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 		return fmt.Errorf("node %s has left, but no other node can run these children: %s", d.node, shortList(d.stranded))
 	}
 	return nil
+}
+
+// checkStoreOfLeaver refuses a node that reports stranded copies, because nothing lists them once it has left. Otherwise it says
+// what may be done with the node's disk. A stolen node must lose its access whatever it reports.
+func checkStoreOfLeaver(c *cli.Context, cl *client.Client, st apitype.Status, node string) (advice string, err error) {
+	const mayHaveData = "Its store may still have data of volumes. Copy what you need before you delete the store."
+	if c.Bool("stolen") {
+		return "Its store may still have data of volumes. Do not trust that data, but restore backups with `selfware-node volumes restore`.", nil
+	}
+	i := slices.IndexFunc(st.Nodes, func(n apitype.NodeStatus) bool { return n.Name == node })
+	if i < 0 || st.Nodes[i].Status == "lost" || st.Nodes[i].Status == "left" {
+		return mayHaveData, nil
+	}
+	all, err := cl.Problems(c.Context)
+	if err != nil {
+		return "", err
+	}
+	listKept := func(kind view.Kind) []view.Problem {
+		return slices.DeleteFunc(slices.Clone(all.Problems), func(p view.Problem) bool { return p.Node != node || p.Kind != kind })
+	}
+	if stranded := listKept(view.StrandedDataKept); len(stranded) > 0 {
+		var text strings.Builder
+		sentence := "cannot let " + node + " leave: it may have the only copy of some data. Import or save what you need, " +
+			"delete these copies, and try again after a few seconds."
+		show.Problems(&text, view.Overview{Sentence: sentence, Now: all.Now, Problems: stranded}, len(stranded), show.Style{})
+		return "", errors.New(strings.TrimSpace(text.String()))
+	}
+	isKnown := st.Nodes[i].Status != "suspect" && len(all.Problems) >= all.Act+all.Watch+all.Notes
+	if !isKnown || c.IsSet("lose") || len(listKept(view.ReplacedDataKept)) > 0 {
+		return mayHaveData, nil
+	}
+	return "Its data dir is no longer needed.", nil
 }
 
 // confirmLeave tells a person what will happen, and asks for confirmation.
@@ -114,7 +154,7 @@ func rewordRefusalForStolenNode(err error) error {
 		return err
 	}
 	reworded := *p
-	reworded.Detail = parts[1] + "; do not take data from a stolen machine, but restore it from a backup afterwards; " +
+	reworded.Detail = parts[1] + "; do not take data from a stolen machine, but restore a backup with volumes restore afterwards; " +
 		"the node keeps its access until you give up the data with " + parts[2]
 	return &reworded
 }
