@@ -110,7 +110,7 @@ func (c *testCluster) beginRestore() plan.TransferReport {
 func (c *testCluster) commitRestore() {
 	c.released = append(c.released, c.volume)
 	c.commit()
-	c.backups, c.volume.Restored = c.backups[:len(c.backups)-1], true
+	c.backups = c.backups[:len(c.backups)-1]
 }
 
 func TestBackupHasOneInstant(t *testing.T) {
