@@ -104,7 +104,12 @@ func (choice backupChoice) listCandidates(all []apitype.Backup) (candidates []ap
 		return slices.ContainsFunc(group, func(b apitype.Backup) bool { return choice.endsBefore(b.Other.Created) })
 	})
 	for _, group := range others {
-		if b, found := choice.pick(group); found && (!hasOwn || b.Other.Rival) {
+		b, found := choice.pick(group)
+		if !found && hasOwn { // a copy on a node that is down may still have the data that counts
+			b = group[len(group)-1]
+			found = !choice.endsBefore(b.At)
+		}
+		if found && (!hasOwn || b.Other.Rival) {
 			candidates = append(candidates, b)
 		}
 	}

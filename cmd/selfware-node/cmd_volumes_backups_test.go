@@ -3,6 +3,10 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -41,6 +45,7 @@ func TestChoiceOfABackup(t *testing.T) {
 		{slices.Concat(own, later), until(5), "later?"},
 		{slices.Concat(own, later), backupChoice{name: "later"}, "later"},
 		{slices.Concat(own, other("real", 1, apitype.OtherVolume{ID: "a", Rival: true})), backupChoice{}, "real copy?"},
+		{append(own[:3:3], apitype.Backup{Name: "away", Earlier: true, Other: apitype.OtherVolume{Rival: true}, Fault: "its node is lost"}), backupChoice{}, "away copy?"},
 		{slices.Concat(own, lost), until(5), "tuesday"},
 		{lost, backupChoice{}, "tuesday"},
 		{slices.Concat(lost, rehearsal), backupChoice{}, "tuesday rehearsal?"},
@@ -75,7 +80,7 @@ func TestRestoreNamesTheConversionThatFollows(t *testing.T) {
 func TestSnapshotsAfterTheLastCopy(t *testing.T) {
 	all := []apitype.Backup{
 		{Name: "kept", At: time.Unix(1, 0), Node: "n1"},
-		{Name: "replaced", At: time.Unix(2, 0), Node: "n2", Fault: "it has the data that a restore has replaced"},
+		{Name: "replaced", At: time.Unix(2, 0), Node: "n2", Fault: "it is the last backup before a restore"},
 		{Name: "of-replaced", At: time.Unix(2, 0)},
 		{Name: "newer", At: time.Unix(3, 0)},
 		{Name: "of-earlier-volume", At: time.Unix(4, 0), Earlier: true},
@@ -98,6 +103,27 @@ func TestRestoreWarnsOfAHealthyFailover(t *testing.T) {
 		if strings.Contains(out.String(), "has failed over") != test.warns {
 			t.Errorf("%+v prints:\n%s", test, &out)
 		}
+	}
+}
+
+func TestRestoreSaysWhereTheReplacedDataStays(t *testing.T) {
+	for want, mirror := range map[string]*apitype.VolumeMirror{"retired/ in its store": nil, "mirrors/ in its store": {}} {
+		var out strings.Builder
+		v := apitype.Volume{Name: "shop/data", Node: "n2", Mirror: mirror}
+		show.RestorePreview(&out, apitype.Backup{}, apitype.RestorePreview{Volumes: []string{v.Name}, Sources: []string{v.Name}}, nil, []apitype.Volume{v}, outputStyle())
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q is missing in:\n%s", want, &out)
+		}
+	}
+}
+
+func TestGuideDoesNotOverwriteTheRecoveryCode(t *testing.T) {
+	page, _ := os.ReadFile(filepath.Join(checkout, "docs/guides/backup.md"))
+	line := regexp.MustCompile(`\$ (.*)selfware-node recovery-code( >.*)`).FindStringSubmatch(string(page))
+	cmd := exec.Command("sh", "-c", line[1]+"echo first"+line[2]+"; "+line[1]+"false"+line[2]+"; cat code")
+	cmd.Dir = t.TempDir()
+	if code, err := cmd.Output(); string(code) != "first\n" {
+		t.Errorf("after a second run that is refused, the file has %q (%v)", code, err)
 	}
 }
 

@@ -160,7 +160,7 @@ func listCandidates(oldestFirst []restic.Snapshot, others map[string]OtherVolume
 			if !slices.Contains(ids, other.ID) {
 				ids = append(ids, other.ID)
 			}
-			last[other.ID] = volumestatus.Candidate{Name: s.Name(), At: s.At, Bytes: s.Bytes, Created: other.Created}
+			last[other.ID] = volumestatus.Candidate{Name: s.Name(), At: s.At, Bytes: s.Bytes, Created: other.Created, VolumeID: other.ID}
 		}
 	}
 	for _, id := range ids {

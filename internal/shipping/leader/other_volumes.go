@@ -2,7 +2,6 @@ package leader
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -16,7 +15,7 @@ import (
 
 // OtherVolume is a volume that has snapshots under the name of the present volume.
 type OtherVolume struct {
-	// ID tells it from the others. For a volume of this cluster, it is the result of LocalVolumeID.
+	// ID tells it from the others. For a volume of this cluster, it is the result of volumestatus.LocalVolumeID.
 	ID string
 	// Created is 0 if it is not known.
 	Created tree.WallTime
@@ -25,9 +24,6 @@ type OtherVolume struct {
 	// IsRival is set if the data that counts may be in that volume, and not in the present one.
 	IsRival bool
 }
-
-// LocalVolumeID returns the OtherVolume.ID for the fsm.Volume.ID of a volume of this cluster.
-func LocalVolumeID(id uint64) string { return strconv.FormatUint(id, 10) }
 
 // rivalryAge is how long a volume that has outlived the restore of its data remains a rival after its last backup.
 const rivalryAge = 7 * 24 * time.Hour
@@ -62,13 +58,14 @@ func (p presentVolume) findOthers(snapshots []restic.Snapshot, now time.Time) ma
 	others := make(map[string]OtherVolume)
 	for identity, own := range byIdentity {
 		cluster, id, created := own[0].SplitIdentity()
-		other := OtherVolume{ID: LocalVolumeID(id), Created: created}
+		other := OtherVolume{ID: volumestatus.LocalVolumeID(id), Created: created}
 		if cluster != p.cluster {
 			// A restored state keeps the ID and the age of its volumes.
 			isAncestor := id == p.ID && created == p.Created && p.comesFrom(cluster)
 			other.ID, other.IsLater = restic.NameInCluster(cluster, id), p.ID != 0 && created >= p.Created && !isAncestor
-			other.IsRival = !other.IsLater && (volumestatus.IsNew(p.Volume, now) || p.mayBeRehearsalOf(own, now))
+			other.IsRival = !other.IsLater && p.mayBeRehearsalOf(own, now)
 		}
+		other.IsRival = other.IsRival || !other.IsLater && volumestatus.IsNew(p.Volume, now)
 		others[identity] = other
 	}
 	return others

@@ -26,7 +26,7 @@ func TestOrderOfVolumesWithOneName(t *testing.T) {
 		"real:rival state":                  {cluster: "c-test", Volume: fsm.Volume{ID: 7, Created: 130, RestoredFrom: 110, Since: 140}},
 		"real:rival state:rival test:rival": {cluster: "c-empty", Volume: fsm.Volume{ID: 7, Created: 200, BeganEmpty: true}},
 		"real state test":                   {cluster: "c-next", Volume: fsm.Volume{ID: 7, Created: 155, RestoredFrom: 150, Since: 156}},
-		"7 state:rival test:rival":          {cluster: "c-real", Volume: fsm.Volume{ID: 8, Created: 200, BeganEmpty: true}},
+		"7:rival state:rival test:rival":    {cluster: "c-real", Volume: fsm.Volume{ID: 8, Created: 200, BeganEmpty: true}},
 	} {
 		p.Name, p.comesFrom = "shop/data", func(cluster string) bool { return p.cluster == "c-restored" && cluster == "c-real" }
 		var got []string
@@ -39,7 +39,7 @@ func TestOrderOfVolumesWithOneName(t *testing.T) {
 		}
 	}
 	others := map[string]OtherVolume{snapshots[0].Identity: {ID: "real"}, snapshots[1].Identity: {ID: "state"}, snapshots[3].Identity: {ID: "test", IsLater: true}}
-	if got := listCandidates(snapshots, others); len(got) != 2 || got[0].At != 150 || got[1].At != 120 {
+	if got := listCandidates(snapshots, others); len(got) != 2 || got[0].At != 150 || got[1].At != 120 || got[1].VolumeID != "state" {
 		t.Errorf("status would offer %+v, want the last snapshot of each earlier volume", got)
 	}
 }

@@ -3,6 +3,7 @@ package volumestatus
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -53,14 +54,19 @@ type EarlierBackup struct {
 	Fault string `json:"fault,omitempty"`
 }
 
-// Candidate is the last snapshot of an earlier volume.
+// Candidate is the last backup of an earlier volume.
 type Candidate struct {
 	Name  string        `json:"name"`
 	At    tree.WallTime `json:"at"`
 	Bytes int64         `json:"bytes,omitempty"`
 	// Created is when that volume was created, or 0 if that is not known.
 	Created tree.WallTime `json:"created,omitempty"`
+	// VolumeID tells that volume from the others with its name.
+	VolumeID string `json:"volume_id,omitempty"`
 }
+
+// LocalVolumeID returns the Candidate.VolumeID for the fsm.Volume.ID of a volume of this cluster.
+func LocalVolumeID(id uint64) string { return strconv.FormatUint(id, 10) }
 
 // newVolumeAge is how long a volume counts as new.
 const newVolumeAge = 7 * 24 * time.Hour
