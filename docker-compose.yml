@@ -12,6 +12,9 @@
 # cluster survives `down` and `up`. `down -v` deletes all of it. If any one node
 # loses its two volumes, it joins the cluster again at the next `up`.
 #
+# The cluster has the profile lan instead of the default, patient, so that the chaos
+# scripts show a failover within seconds. On rented machines, leave out --profile.
+#
 # Run commands inside the containers. From the host, the dashboard and the API
 # (except /v1/health) answer 401 until you log in. docs/guides/cluster-in-containers.md
 # explains how to log in, and how to add a fourth node.
@@ -54,7 +57,7 @@ services:
         fi
         exec selfware-node "$$@"
       - entrypoint
-    command: [init, --name, node1, --bind, 0.0.0.0, --token-file, /run/selfware/token]
+    command: [init, --name, node1, --bind, 0.0.0.0, --token-file, /run/selfware/token, --profile, lan]
     volumes: ["data1:/var/lib/selfware", "store1:/var/lib/selfware.store", "token:/run/selfware"]
     # The API, and the shop's page. Docker picks a new host port for 7480 at each start.
     ports: ["127.0.0.1:${API_PORT1:-7402}:7402", "127.0.0.1::7480"]

@@ -11,8 +11,8 @@ type Caller struct {
 	// Account is the local account that opened the connection. It is empty unless the connection is
 	// known to come from the node's own machine.
 	Account string `json:"account,omitempty"`
-	// Root is true if the local account is root, is the account of the node itself, or may open the
-	// node's socket.
+	// Root is true if the request came over a unix socket of the node, which only root, the node's own
+	// account and the socket's group may open.
 	Root bool `json:"root,omitempty"`
 	// Address is the source address of the connection.
 	Address netip.Addr `json:"address,omitzero"`

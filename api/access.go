@@ -119,6 +119,9 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[apity
 		return nil, badRequest("%v", err)
 	}
 	ask, now := in.Body, s.lastKnownClusterTime()
+	if ask.Local && in.Name == "root" {
+		return nil, badRequest("cannot give the account root a role: it has all rights over a node's unix socket, and only the role view over TCP; for TCP, create a token with --print")
+	}
 	g := access.Grant{Name: in.Name, Role: role, Tree: ask.Tree, As: ask.As, Local: ask.Local, From: ask.From}
 	if ask.Hosts != "" {
 		g.Hosts = strings.Split(strings.ToLower(ask.Hosts), ",")

@@ -20,9 +20,9 @@ import (
 // the grant is removed.
 func TestAnInvitation(t *testing.T) {
 	w := closedWorld(t, 2)
-	root, ask := "http://"+w.nodes[1].addr, w.nodes[1].tls(t)
+	root, ask := w.nodes[1], w.nodes[1].tls(t)
 	var granted apitype.Granted
-	text := read(t, get(t, "PUT", root+"/v1/access/ann", `{"role":"operate"}`, header(apitype.HeaderBy, "root")))
+	text := read(t, root.getAsRoot(t, "PUT", "/v1/access/ann", `{"role":"operate"}`, header(apitype.HeaderBy, "root")))
 	if err := json.Unmarshal([]byte(text), &granted); err != nil || len(granted.Invitation) != 64 || granted.Credential != "" || granted.Cluster != "test" {
 		t.Fatalf("%s", text)
 	}
@@ -48,11 +48,11 @@ func TestAnInvitation(t *testing.T) {
 	if code, body := ask("GET", "/v1/status", "", bearer(fmt.Sprintf("%x", access.Hash("mine")))); code != 401 {
 		t.Errorf("the stored hash counts: %d %s", code, body)
 	}
-	text = read(t, get(t, "GET", root+"/v1/access", ""))
+	text = read(t, root.getAsRoot(t, "GET", "/v1/access", ""))
 	if strings.Contains(text, granted.Invitation) || !strings.Contains(text, `"name":"ann"`) || !strings.Contains(text, `"by":"root"`) {
 		t.Errorf("%s", text)
 	}
-	read(t, get(t, "DELETE", root+"/v1/access/ann", ""))
+	read(t, root.getAsRoot(t, "DELETE", "/v1/access/ann", ""))
 	if code, body := ask("GET", "/v1/status", "", bearer("mine")); code != 401 {
 		t.Errorf("after the removal: %d %s", code, body)
 	}
@@ -71,7 +71,7 @@ func TestAnInvitationInClear(t *testing.T) {
 func TestAProgramsCredential(t *testing.T) {
 	w := closedWorld(t, 1)
 	var granted apitype.Granted
-	text := read(t, get(t, "PUT", "http://"+w.nodes[0].addr+"/v1/access/ci", `{"role":"admin","for":"2160h","print":true}`))
+	text := read(t, w.nodes[0].getAsRoot(t, "PUT", "/v1/access/ci", `{"role":"admin","for":"2160h","print":true}`))
 	if err := json.Unmarshal([]byte(text), &granted); err != nil || granted.Invitation != "" {
 		t.Fatalf("%s", text)
 	}
@@ -97,7 +97,7 @@ func TestAnswersWithTheCAWaitForTheFirstKeys(t *testing.T) {
 			defer close(created)
 			w.must(fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{Next: &fsm.Keys{Version: 1, State: 1, CA: [][]byte{{1}}}}})
 		})
-		if body := read(t, get(t, tt.method, "http://"+w.nodes[1].addr+tt.path, tt.body)); !strings.Contains(body, tt.want) {
+		if body := read(t, w.nodes[1].getAsRoot(t, tt.method, tt.path, tt.body)); !strings.Contains(body, tt.want) {
 			t.Errorf("%s %s: no %q in %s", tt.method, tt.path, tt.want, body)
 		}
 		<-created
@@ -108,7 +108,7 @@ func TestAnswersWithTheCAWaitForTheFirstKeys(t *testing.T) {
 func TestNamesOfGrants(t *testing.T) {
 	w := closedWorld(t, 1)
 	for _, name := range []string{"a%20b", "a%0Ab", "%24(id)", "a%27", "%3Cb%3E", strings.Repeat("a", 65)} {
-		if res := get(t, "PUT", "http://"+w.nodes[0].addr+"/v1/access/"+name, `{"role":"view"}`); res.StatusCode != 400 {
+		if res := w.nodes[0].getAsRoot(t, "PUT", "/v1/access/"+name, `{"role":"view"}`); res.StatusCode != 400 {
 			t.Errorf("%s: %d %s", name, res.StatusCode, read(t, res))
 		}
 	}
@@ -221,7 +221,7 @@ func TestTheNodeSaysWhoAsked(t *testing.T) {
 		}
 		_, body := ask("POST", "/v1/pause", `{"path":"shop"}`, change...)
 		var st apitype.TreeStatus
-		text := read(t, get(t, "GET", "http://"+w.nodes[0].addr+"/v1/trees/shop", ""))
+		text := read(t, w.nodes[0].getAsRoot(t, "GET", "/v1/trees/shop", ""))
 		if err := json.Unmarshal([]byte(text), &st); err != nil || st.Paused == nil || st.Paused.By != want {
 			t.Errorf("%q: %s, %+v", says, body, st.Paused)
 		}

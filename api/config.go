@@ -88,6 +88,8 @@ type Config struct {
 	Doctor *Doctor
 	// Self is this node.
 	Self link.Node
+	// Socket is the path of the unix socket in the node's data dir. Refusals name it.
+	Socket string
 	// Peers lists raft's configuration as this node knows it. Required.
 	Peers func() []RaftServer
 	// Suspects returns the nodes that gossip does not consider alive. It maps the node id to a short

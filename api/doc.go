@@ -38,6 +38,8 @@
 // port, where the other end has proven to be a node, and are removed elsewhere. On the public
 // port, checks of Host and Origin keep other web sites out (guard.go).
 //
+// Root's rights exist only on the unix socket, because the owner of a TCP connection may be a proxy (caller.go).
+//
 // Each route names the role that its caller must have. Each node checks the caller before it reserves
 // anything for a request (admit.go). The node that answers decides from the replicated state
 // (rights.go), and restricts a caller with rights for one tree to that tree (scope.go,

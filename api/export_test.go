@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"net"
 	"net/http"
 
 	"github.com/selfware/selfware/usage"
@@ -10,7 +11,8 @@ import (
 // RecordUsage adds a sample to the history, so that a test need not wait for the next one.
 func (s *Server) RecordUsage(sample *usage.Sample) { s.usageHistory.Record(sample) }
 
-// AsLocalRoot returns a request that comes from root on the node's machine.
+// AsLocalRoot returns a request that comes from root over the node's socket.
 func AsLocalRoot(r *http.Request) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), peerKey{}, func() (int, error) { return 0, nil }))
+	ctx := context.WithValue(r.Context(), http.LocalAddrContextKey, &net.UnixAddr{Net: "unix"})
+	return r.WithContext(context.WithValue(ctx, peerKey{}, func() (int, error) { return 0, nil }))
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -62,6 +63,8 @@ type member struct {
 	verify  func(context.Context) error // of Verify
 	submits int
 
+	socket string // where the test is root; at addr it only has the role view
+
 	transfer                      func() error // instead of a transfer
 	looks, dials, verifies, leads atomic.Int32 // calls of Leader, DialHTTP to it, Verify, Leads
 }
@@ -116,7 +119,8 @@ func (w *world) join(i int, opts []option) {
 		ID: fmt.Sprintf("NODE%dID", i), Name: fmt.Sprintf("n%d", i), Boot: fmt.Sprintf("b%d", i), BootSeq: 1,
 		Address: port.Addr().String(), Labels: map[string]string{"rack": fmt.Sprint(i)}, Version: "v1",
 	}
-	cfg := api.Config{Cluster: m, Logs: &m.logs, Self: m.self, Peers: w.peers, Version: "v1", HoldFor: 20 * time.Second}
+	m.socket = filepath.Join(t.TempDir(), "api.sock")
+	cfg := api.Config{Cluster: m, Logs: &m.logs, Self: m.self, Socket: m.socket, Peers: w.peers, Version: "v1", HoldFor: 20 * time.Second}
 	for _, o := range opts {
 		o(&cfg)
 	}
@@ -137,7 +141,8 @@ func (w *world) join(i int, opts []option) {
 		t.Fatal(err)
 	}
 	m.addr = lis.Addr().String()
-	go func() { over <- m.server.Run(ctx, lis) }()
+	socket := must(net.Listen("unix", m.socket))(t)
+	go func() { over <- m.server.Run(ctx, lis, socket) }()
 	m.stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-over; err != nil {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -77,7 +78,12 @@ func (s *Server) fetchCallerGrant(ctx context.Context) (g callerGrant, ok bool) 
 
 // refuseRole returns the answer to a caller whose role is too low for a route.
 func (s *Server) refuseRole(ctx context.Context, rights access.Rights, need routeRule) *apitype.Problem {
-	return forbidden("%s has the role %s here, but this requires %s: become root on a node, or %s",
+	if rights.Name == localClient {
+		return forbidden("this requires the role %[1]s, but over TCP even root has only the role view, because a proxy could be passing on anybody's request: "+
+			"on this node's machine, use its unix socket, with `selfware-node --data %[2]s` instead of --api and SELFWARE_API, or with `curl --unix-socket %[3]s`; "+
+			"or send a token from `selfware-node access add NAME --role %[1]s --print`", need.role, filepath.Dir(s.cfg.Socket), s.cfg.Socket)
+	}
+	return forbidden("%s has the role %s here, but this requires %s: run the command as root on a node, without --api, or %s",
 		rights.Name, rights.Role, need.role, s.adviseHigherRole(ctx, rights, need))
 }
 
@@ -163,6 +169,9 @@ func (g callerGrant) adviseRenewal(status int, code, why string) *apitype.Proble
 // moreRightsPage returns the login page for a viewer, who may already have a grant with the role view.
 func (s *Server) moreRightsPage(r *http.Request, rights access.Rights) web.Refusal {
 	page := loginRequiredPage(r, &apitype.Problem{Status: http.StatusOK})
+	if rights.Name == localClient {
+		page.Text = "Over TCP, even root has only the role view. On this node's machine, `selfware-node dashboard` serves the pages with root's rights and needs no login."
+	}
 	if !rights.Granted {
 		return page
 	}

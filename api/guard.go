@@ -21,10 +21,9 @@ import (
 //     Sec-Fetch-Site for requests that change something) is refused.
 //
 // The unix socket needs neither rule: no browser can reach it, and its file mode controls who may use
-// it. Both rules also apply to root, because authorizeRequest gives a browser that runs as root all
-// rights.
+// it. Both rules also apply on the node's own machine, where a browser has rights without a login.
 func (s *Server) checkHostAndOrigin(r *http.Request) *apitype.Problem {
-	if addr, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok && addr.Network() == "unix" {
+	if isOverUnixSocket(r) {
 		return nil
 	}
 	// Load balancers send any host, or none.

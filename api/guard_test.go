@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -17,8 +18,7 @@ func host(name string) func(*http.Request) { return func(r *http.Request) { r.Ho
 
 func TestHostsAndOrigins(t *testing.T) {
 	w := newWorld(t, 1, func(c *api.Config) { c.Hosts = []string{"Shop.Example"} })
-	url := w.nodes[0].web.URL
-	own := strings.TrimPrefix(url, "http://")
+	url, admin := "http://"+w.nodes[0].addr, w.grant(access.Grant{Name: "ann", Role: access.Admin})
 	for _, c := range []struct {
 		name, method string
 		change       []func(*http.Request)
@@ -48,7 +48,7 @@ func TestHostsAndOrigins(t *testing.T) {
 			if c.method == "POST" {
 				path = "/v1/nodes/n1/undrain"
 			}
-			res := get(t, c.method, "http://"+own+path, "", c.change...)
+			res := get(t, c.method, url+path, "", append(c.change, admin)...)
 			body := read(t, res)
 			if ok := res.StatusCode == 200; ok != c.ok {
 				t.Fatalf("%d %s", res.StatusCode, body)

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -27,10 +28,14 @@ func wantCounted(t *testing.T, l *metrics.Limit) {
 	})
 }
 
-// rawRequest sends raw text to a node's API and gives the connection.
+// rawRequest sends raw text to a node's API, at a TCP address or the path of a socket, and gives the connection.
 func rawRequest(t *testing.T, addr, text string) net.Conn {
 	t.Helper()
-	c, err := net.Dial("tcp", addr)
+	network := "tcp"
+	if filepath.IsAbs(addr) {
+		network = "unix"
+	}
+	c, err := net.Dial(network, addr)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +58,7 @@ func answered(c net.Conn, within time.Duration) string {
 func TestRequestsAreBounded(t *testing.T) {
 	wantCounted(t, metrics.LimitRequests)
 	m := newWorld(t, 1).nodes[0]
-	addr := m.addr
+	addr := m.socket
 	serveWithRetries := make(chan struct{})
 	var waiting atomic.Int32
 	m.before = func(ctx context.Context) error { waiting.Add(1); <-serveWithRetries; return nil }
@@ -94,7 +99,7 @@ func TestRootGetsIn(t *testing.T) {
 		t.Errorf("the 513th got %d", code)
 	}
 	ask := "GET /v1/status HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
-	if line := answered(rawRequest(t, m.addr, ask), 20*time.Second); !strings.Contains(line, "200") {
+	if line := answered(rawRequest(t, m.socket, ask), 20*time.Second); !strings.Contains(line, "200") {
 		t.Errorf("root got %q", line)
 	}
 }
@@ -103,7 +108,7 @@ func TestRootGetsIn(t *testing.T) {
 // before a byte of them is read.
 func TestBodiesTogetherAreBounded(t *testing.T) {
 	wantCounted(t, metrics.LimitBodies)
-	addr := newWorld(t, 1).nodes[0].addr
+	addr := newWorld(t, 1).nodes[0].socket
 	const size = 5 << 20
 	ask := fmt.Sprintf("PUT /v1/trees/t HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: %d\r\n\r\n", size)
 	for range 512<<20/size + 1 {
@@ -119,12 +124,12 @@ func TestBodiesTogetherAreBounded(t *testing.T) {
 
 // TestHeadersAreBounded, and so is a key.
 func TestHeadersAreBounded(t *testing.T) {
-	addr := newWorld(t, 1).nodes[0].addr
+	m := newWorld(t, 1).nodes[0]
 	for name, tt := range map[string]struct{ key, value, want string }{
 		"all headers": {"X-Much", strings.Repeat("x", 80<<10), "431"},
 		"the key":     {"Idempotency-Key", strings.Repeat("k", 129), "400"},
 	} {
-		res := get(t, "PUT", "http://"+addr+"/v1/trees/t", "x", func(r *http.Request) { r.Header.Set(tt.key, tt.value) })
+		res := m.getAsRoot(t, "PUT", "/v1/trees/t", "x", func(r *http.Request) { r.Header.Set(tt.key, tt.value) })
 		if body := read(t, res); !strings.HasPrefix(res.Status, tt.want) {
 			t.Errorf("%s: %s %s", name, res.Status, body)
 		}

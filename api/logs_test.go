@@ -253,7 +253,7 @@ func TestOnlyTheLeaderRefersToAnotherNode(t *testing.T) {
 			w.Header().Set(name, value)
 			w.WriteHeader(http.StatusTemporaryRedirect)
 		})
-		res := get(t, "GET", "http://"+w.nodes[0].addr+"/v1/logs?path=shop/store", "")
+		res := w.nodes[0].getAsRoot(t, "GET", "/v1/logs?path=shop/store", "")
 		if body := read(t, res); res.StatusCode != 502 || !strings.Contains(body, "only the leader") || w.nodes[2].dials.Load() > 0 {
 			t.Errorf("%s: %d %s", name, res.StatusCode, body)
 		}
@@ -265,7 +265,7 @@ func TestNoAnswerIsAPage(t *testing.T) {
 	w := closedWorld(t, 3)
 	w.nodes[1].logs.write("shop/store", "stdout", "<script>alert(1)</script>")
 	check := func(m *member, path string) http.Header {
-		res := get(t, "GET", "http://"+m.addr+path, "", header("Accept", "text/html,*/*"))
+		res := m.getAsRoot(t, "GET", path, "", header("Accept", "text/html,*/*"))
 		read(t, res)
 		if h := res.Header; res.StatusCode != 200 || h.Get("X-Content-Type-Options") != "nosniff" || h.Get("Content-Security-Policy") != "sandbox" {
 			t.Errorf("%s: %d %v", path, res.StatusCode, h)

@@ -34,7 +34,7 @@ func wantPage(t *testing.T, res *http.Response, status int, text string) string 
 // confirmed opens a dialog as root, and returns its form as Yes sends it.
 func (m *member) confirmed(t *testing.T, dialog string) string {
 	t.Helper()
-	form, page := url.Values{"answer": {"yes"}}, wantPage(t, get(t, "GET", "http://"+m.addr+"/ui/do/"+dialog, ""), 200, "selfware-node")
+	form, page := url.Values{"answer": {"yes"}}, wantPage(t, m.getAsRoot(t, "GET", "/ui/do/"+dialog, ""), 200, "selfware-node")
 	for _, f := range regexp.MustCompile(`<input [^>]*name="(\w+)"[^>]* value="([^"]*)"`).FindAllStringSubmatch(page, -1) {
 		form.Set(f[1], html.UnescapeString(f[2]))
 	}
@@ -90,22 +90,23 @@ func TestPagesHaveTheRightsOfTheAPI(t *testing.T) {
 
 func TestPagesActOnlyOnRequestsOfTheirOwn(t *testing.T) {
 	w := shopWorld(t, 1)
+	ann := w.grant(access.Grant{Name: "ann", Role: access.Operate})
 	m, before := w.nodes[0], w.lastIndex()
 	stop, here := m.confirmed(t, "stop?target=shop"), "http://"+m.addr+"/ui/do/stop"
 	wantPage(t, get(t, "POST", here, stop, asForm, header("X-Forwarded-For", "10.0.0.9")), 401, "requires a login")
 	for _, h := range [][2]string{{"Origin", "http://other.example"}, {"Origin", "null"}, {"Sec-Fetch-Site", "same-site"}} {
-		wantPage(t, get(t, "POST", here, stop, asForm, header(h[0], h[1])), 403, "")
+		wantPage(t, get(t, "POST", here, stop, asForm, ann, header(h[0], h[1])), 403, "")
 	}
-	if wantPage(t, get(t, "GET", here+"?"+stop, ""), 200, "Stop shop"); w.lastIndex() != before {
+	if wantPage(t, get(t, "GET", here+"?"+stop, "", ann), 200, "Stop shop"); w.lastIndex() != before {
 		t.Error("something was done")
 	}
-	wantPage(t, get(t, "POST", here, stop, asForm), 200, "Accepted")
+	wantPage(t, get(t, "POST", here, stop, asForm, ann), 200, "Accepted")
 }
 
 func TestPageForAnUnknownHost(t *testing.T) {
 	m := shopWorld(t, 1, func(c *api.Config) { c.MoreHosts = func() []string { return []string{"Known.lan"} } }).nodes[0]
 	open := func(host string) *http.Response {
-		return get(t, "GET", m.web.URL+"/", "", header("Accept", "text/html"), func(r *http.Request) { r.Host = host })
+		return get(t, "GET", "http://"+m.addr+"/", "", header("Accept", "text/html"), func(r *http.Request) { r.Host = host })
 	}
 	wantPage(t, open("new.lan:7402"), 403, "--api-name</span> <span>new.lan<")
 	wantPage(t, open("$(id)"), 403, "--api-name</span> <span>NAME<")
@@ -118,10 +119,10 @@ func TestPagesOfANodeWithoutAReplicaComeFromTheLeader(t *testing.T) {
 	})
 	m := w.nodes[1]
 	wantPage(t, get(t, "GET", m.web.URL+"/ui/", ""), 401, "requires a login")
-	wantPage(t, get(t, "POST", "http://"+m.addr+"/ui/do/stop", m.confirmed(t, "stop?target=shop"), asForm), 200, "Accepted")
+	wantPage(t, m.getAsRoot(t, "POST", "/ui/do/stop", m.confirmed(t, "stop?target=shop"), asForm), 200, "Accepted")
 	w.lead(nil)
 	wantPage(t, get(t, "GET", "http://"+m.addr+"/ui/", ""), 503, "a node that votes")
-	wantPage(t, get(t, "GET", "http://"+w.nodes[0].addr+"/ui/t/shop", ""), 200, "Actions are off")
+	wantPage(t, w.nodes[0].getAsRoot(t, "GET", "/ui/t/shop", ""), 200, "Actions are off")
 }
 
 func TestPagesLeaveStreamsToTheCommandLine(t *testing.T) {

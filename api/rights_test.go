@@ -27,7 +27,7 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// closedWorld is a shopWorld whose API is closed. Who asks at addr of a member is root on the same machine,
+// closedWorld is a shopWorld whose API is closed. Who asks at addr of a member is on the same machine,
 // who asks at web is on another one, in clear, and who asks at the address that tls gives encrypts.
 func closedWorld(t *testing.T, n int, opts ...option) *world {
 	t.Helper()
@@ -108,15 +108,15 @@ func TestEveryRouteAsks(t *testing.T) {
 	}
 }
 
-// TestRootOnTheSameMachine may do everything, also through another node, and is recorded as it says.
+// TestRootOnTheSameMachine may do everything over the socket, also through another node, and is recorded as it says.
 func TestRootOnTheSameMachine(t *testing.T) {
 	w := closedWorld(t, 2)
 	for _, m := range w.nodes {
-		res := get(t, "POST", "http://"+m.addr+"/v1/pause", `{"path":"shop"}`, header(apitype.HeaderBy, "deploy"))
+		res := m.getAsRoot(t, "POST", "/v1/pause", `{"path":"shop"}`, header(apitype.HeaderBy, "deploy"))
 		if body := read(t, res); res.StatusCode != 200 || !strings.Contains(body, "deploy") {
 			t.Errorf("%d %s", res.StatusCode, body)
 		}
-		res = get(t, "POST", "http://"+m.addr+"/v1/resume", `{"path":"shop"}`)
+		res = m.getAsRoot(t, "POST", "/v1/resume", `{"path":"shop"}`)
 		read(t, res)
 		for _, name := range []string{"Forwarded", "X-Forwarded-For", "Via"} {
 			res := get(t, "GET", "http://"+m.addr+"/v1/status", "", header(name, "10.0.0.9"))
@@ -210,15 +210,15 @@ func TestCraftedPaths(t *testing.T) {
 	}
 }
 
-// TestAPageInABrowserOfRoots: the connection is root's, but who asks is another web site.
-func TestAPageInABrowserOfRoots(t *testing.T) {
+// TestAPageInABrowserOfAnAdmin: the request has an admin's rights, but who asks is another web site.
+func TestAPageInABrowserOfAnAdmin(t *testing.T) {
 	w := closedWorld(t, 1)
-	url := "http://" + w.nodes[0].addr
+	url, admin := "http://"+w.nodes[0].addr, w.grant(access.Grant{Name: "ann", Role: access.Admin})
 	for name, change := range map[string]func(*http.Request){
 		"a rebound name": host("evil.example"), "a page": header("Origin", "http://evil.example"), "no page": header("Origin", "null"),
 		"a form": header("Sec-Fetch-Site", "cross-site"),
 	} {
-		res := get(t, "POST", url+"/v1/stop", `{"path":"shop"}`, change, header("Content-Type", "text/plain"))
+		res := get(t, "POST", url+"/v1/stop", `{"path":"shop"}`, admin, change, header("Content-Type", "text/plain"))
 		if body := read(t, res); res.StatusCode != 403 {
 			t.Errorf("%s: %d %s", name, res.StatusCode, body)
 		}
@@ -436,7 +436,7 @@ func TestARestartedVoterWaitsForItsReplica(t *testing.T) {
 		if code := askOverTLS(t.Context(), m.server, path, eve); code != http.StatusServiceUnavailable {
 			t.Errorf("without a leader: %v; the removed credential got %d", blind, code)
 		}
-		res := get(t, "GET", "http://"+m.addr+path, "")
+		res := m.getAsRoot(t, "GET", path, "")
 		if body := read(t, res); res.StatusCode != http.StatusOK {
 			t.Errorf("root got %s %s", res.Status, body)
 		}
@@ -475,7 +475,7 @@ func TestStateOfAnOpenClusterAdmitsNobody(t *testing.T) {
 					t.Errorf("%s, without a leader: %t: %s got %d", m.self.Name, isBlind, path, code)
 				}
 			}
-			res := get(t, "GET", "http://"+m.addr+"/v1/trees/shop/spec?stale=true", "")
+			res := m.getAsRoot(t, "GET", "/v1/trees/shop/spec?stale=true", "")
 			if body := read(t, res); res.StatusCode != http.StatusOK {
 				t.Errorf("root on %s got %s %s", m.self.Name, res.Status, body)
 			}

@@ -14,7 +14,7 @@ const jobFile = "name: shop\nchildren: [{id: job, run: ./job, user: shop, schedu
 
 func TestRunRoutes(t *testing.T) {
 	w := newWorld(t, 2)
-	c, base := w.nodes[1].client(t), "http://"+w.nodes[1].addr
+	c, base := w.nodes[1].client(t), w.nodes[1].web.URL
 	if plan := read(t, get(t, "POST", base+"/v1/plan", jobFile)); !strings.Contains(plan, "03:00:00 JST, then") {
 		t.Errorf("plan: %s", plan)
 	}

@@ -1,8 +1,10 @@
 package api_test
 
 import (
+	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -62,4 +64,12 @@ func wantCode(t *testing.T, err error, code string, words ...string) {
 			t.Errorf("detail %q does not say %q", p.Detail, w)
 		}
 	}
+}
+
+// getAsRoot sends a bare request over the socket of a member.
+func (m *member) getAsRoot(t *testing.T, method, path, body string, change ...func(*http.Request)) *http.Response {
+	t.Helper()
+	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("unix", m.socket) }
+	transport := &http.Transport{DialContext: dial, DisableKeepAlives: true}
+	return must(transport.RoundTrip(newRequest(t, method, "http://localhost"+path, body, change...)))(t)
 }

@@ -26,7 +26,7 @@ func TestLimitsOfWorkerTokens(t *testing.T) {
 			key := fmt.Sprint(tt.key, i)
 			terms.Labels[key] = strings.Repeat("v", tt.size-len(key))
 		}
-		res := get(t, "POST", "http://"+w.nodes[0].addr+"/v1/worker-tokens", string(must(json.Marshal(terms))(t)))
+		res := w.nodes[0].getAsRoot(t, "POST", "/v1/worker-tokens", string(must(json.Marshal(terms))(t)))
 		if body := read(t, res); strings.Contains(body, "sw2-") != tt.ok {
 			t.Errorf("%+v: %d %.200s", tt, res.StatusCode, body)
 		}

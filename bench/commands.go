@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
-
-	"github.com/selfware/selfware/node"
 )
 
 // This file runs commands as a user would, for the rows that measure the commands too.
@@ -46,22 +45,25 @@ func runCommand(cmd *exec.Cmd, started func(pid int)) (string, error) {
 	return stdout.String(), nil
 }
 
-func (m *realNode) apiAddr() string { return fmt.Sprint(m.ip, ":", node.APIPort) }
-
-// command returns a selfware-node command that uses the API at addr. Its cache is in the cluster's folder.
-func (c *realCluster) command(ctx context.Context, addr string, args ...string) *exec.Cmd {
-	cmd := newCommand(ctx, c.binary, append([]string{"--api", addr}, args...)...)
+// command returns a selfware-node command for the node at target, which is a data dir or an API address. Its cache is in the
+// cluster's folder.
+func (c *realCluster) command(ctx context.Context, target string, args ...string) *exec.Cmd {
+	flag := "--data"
+	if _, err := netip.ParseAddrPort(target); err == nil {
+		flag = "--api"
+	}
+	cmd := newCommand(ctx, c.binary, append([]string{flag, target}, args...)...)
 	cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(c.dir, "cache"))
 	return cmd
 }
 
 // applyFile writes a tree file, and runs `selfware-node apply` on it. started is as for runCommand.
-func (c *realCluster) applyFile(ctx context.Context, addr, text string, started func(pid int)) error {
+func (c *realCluster) applyFile(ctx context.Context, target, text string, started func(pid int)) error {
 	path := filepath.Join(c.dir, "tree.yaml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return err
 	}
-	_, err := runCommand(c.command(ctx, addr, "apply", path), started)
+	_, err := runCommand(c.command(ctx, target, "apply", path), started)
 	return err
 }
 

@@ -3,19 +3,15 @@ package bench
 import (
 	"io"
 	"net"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 )
 
-// countBytes calls use with the address of a proxy in front of backend. It returns the bytes that the proxy has carried
-// in both directions. use must close all its connections.
+// countBytes calls use with the address of a proxy in front of backend, which is a TCP address or a unix socket. It
+// returns the bytes that the proxy has carried in both directions. use must close all its connections.
 func countBytes(backend string, use func(addr string) error) (int64, error) {
-	// The API answers only under its own host names, so the proxy listens on the same address.
-	ip, _, err := net.SplitHostPort(backend)
-	if err != nil {
-		return 0, err
-	}
-	lis, err := net.Listen("tcp", net.JoinHostPort(ip, "0"))
+	lis, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return 0, err
 	}
@@ -34,7 +30,11 @@ func countBytes(backend string, use func(addr string) error) (int64, error) {
 // carryAndCount connects a client to backend, and returns the bytes of both directions when the connection has ended.
 // The client notices any error.
 func carryAndCount(client net.Conn, backend string) int64 {
-	server, err := net.Dial("tcp", backend)
+	network := "unix"
+	if _, err := netip.ParseAddrPort(backend); err == nil {
+		network = "tcp"
+	}
+	server, err := net.Dial(network, backend)
 	if err != nil {
 		return 0
 	}

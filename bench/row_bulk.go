@@ -42,7 +42,7 @@ func (l *lab) rowBulk(ctx context.Context) error {
 		}
 		idle := c.memoryOfNodesKiB() // no node has a store yet
 		err = l.measurePeaks(c, idle, "apply of "+b.describe()+" to three nodes", func(started func(pid int)) error {
-			_, err := l.deployBuild(ctx, c, c.nodes[0].apiAddr(), "bulk", b, started)
+			_, err := l.deployBuild(ctx, c, c.nodes[0].dir, "bulk", b, started)
 			return err
 		})
 		if err != nil {

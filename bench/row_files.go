@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/node"
 )
 
 // Sample counts of rows (u), (v) and (w).
@@ -58,7 +59,7 @@ func formatChild(treeName, id string, argv []string, preferred *realNode, keys .
 // filesKey returns the key with which a child gets a build.
 func (b *build) filesKey() string { return fmt.Sprintf("files: %q", b.dir) }
 
-// deployBuild applies a tree that has a child with the build on each node, through the API at addr. It returns when
+// deployBuild applies a tree that has a child with the build on each node, through the node at addr. It returns when
 // all these children have started, and gives their starts. started is as for runCommand.
 func (l *lab) deployBuild(ctx context.Context, c *realCluster, addr, treeName string, b *build, started func(pid int)) (map[string]childStart, error) {
 	keys, err := l.prepareDeploy(b)
@@ -109,7 +110,7 @@ func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemo
 	name := filepath.Base(b.dir)
 	var mine, floor []float64
 	for range 1 + editCount {
-		bytes, err := countBytes(c.nodes[0].apiAddr(), func(addr string) error {
+		bytes, err := countBytes(node.Socket(c.nodes[0].dir), func(addr string) error {
 			_, err := l.deployBuild(ctx, c, addr, name, b, nil)
 			return err
 		})
@@ -182,7 +183,7 @@ func (l *lab) timeFirstDeploy(ctx context.Context, c *realCluster, turn int, b *
 		return 0, err
 	}
 	began := monotonicNow()
-	starts, err := l.deployBuild(ctx, c, c.nodes[turn%clusterSize].apiAddr(), fmt.Sprint("first", turn), b, nil)
+	starts, err := l.deployBuild(ctx, c, c.nodes[turn%clusterSize].dir, fmt.Sprint("first", turn), b, nil)
 	return toMillis(latestStartTime(starts) - began), err
 }
 
@@ -242,7 +243,7 @@ func (l *lab) timeShippedFailover(ctx context.Context, c *realCluster, b *build,
 	}
 	text := "name: " + name + "\nchildren:\n" + formatChild(name, "installed", l.argv, m) +
 		formatChild(name, "shipped", append([]string{"./child"}, l.argv[1:]...), m, b.filesKey())
-	if err := c.applyFile(ctx, m.apiAddr(), text, nil); err != nil {
+	if err := c.applyFile(ctx, m.dir, text, nil); err != nil {
 		return 0, 0, err
 	}
 	where, err := c.waitUntilRunning(ctx, name)

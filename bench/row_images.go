@@ -65,7 +65,7 @@ func (l *lab) startImageOnFollower(ctx context.Context, c *realCluster, b *build
 	}
 	text, _ := buildTreeFile(name, nil, 0, "")
 	w := l.childStarts.expectStarts(name + "/" + id)
-	if err := c.applyFile(ctx, leader.apiAddr(), text+formatChild(name, id, l.argv, follower, keys), nil); err != nil {
+	if err := c.applyFile(ctx, leader.dir, text+formatChild(name, id, l.argv, follower, keys), nil); err != nil {
 		return "", err
 	}
 	_, err = w.wait(ctx, readyTimeout)

@@ -47,7 +47,7 @@ func (k lossScenario) describe() string {
 // rowNodeKilled is row (b): failover after a node is killed.
 func (l *lab) rowNodeKilled(ctx context.Context) error {
 	var follower *Summary
-	return l.measureLosses(ctx, lossScenario{fault: faultKill}, func(r Result, k lossScenario) {
+	return l.measureLosses(ctx, killProfiles, lossScenario{fault: faultKill}, func(r Result, k lossScenario) {
 		r.Row, r.Floor = "b", "bare raft: kill -9 of the leader → next commit"
 		r.goal = goal{stat: byP99, maxExcess: 500}
 		l.addResult(r)
@@ -64,7 +64,7 @@ func (l *lab) rowNodeKilled(ctx context.Context) error {
 // rowNodeFrozen is row (c): failover after a node becomes unreachable.
 func (l *lab) rowNodeFrozen(ctx context.Context) error {
 	limits := map[gossip.Profile]float64{gossip.LAN: 4000, gossip.Fast: 1500}
-	return l.measureLosses(ctx, lossScenario{fault: faultStop}, func(r Result, k lossScenario) {
+	return l.measureLosses(ctx, profiles, lossScenario{fault: faultStop}, func(r Result, k lossScenario) {
 		r.Row, r.Floor = "c", "bare memberlist and raft, the same fault → dead in all views, and a commit"
 		r.goal = goal{stat: byP99, atMost: limits[k.profile]}
 		l.addResult(r)
@@ -75,7 +75,7 @@ func (l *lab) rowNodeFrozen(ctx context.Context) error {
 func (l *lab) rowExclusive(ctx context.Context) error {
 	limits := map[gossip.Profile]float64{gossip.LAN: 8000, gossip.Fast: 3000}
 	for _, f := range []fault{faultKill, faultStop} {
-		err := l.measureLosses(ctx, lossScenario{fault: f, exclusive: true}, func(r Result, k lossScenario) {
+		err := l.measureLosses(ctx, profiles, lossScenario{fault: f, exclusive: true}, func(r Result, k lossScenario) {
 			r.Row, r.Floor = "g", "bare memberlist and raft, the same fault → a commit"
 			r.goal = goal{stat: byMax, atMost: limits[k.profile]}
 			l.addResult(r)
@@ -89,7 +89,7 @@ func (l *lab) rowExclusive(ctx context.Context) error {
 
 // measureLosses measures one kind of loss in each profile, for a follower and then for the leader. report
 // gets each result, still without its row, floor and goal.
-func (l *lab) measureLosses(ctx context.Context, k lossScenario, report func(Result, lossScenario)) error {
+func (l *lab) measureLosses(ctx context.Context, profiles []gossip.Profile, k lossScenario, report func(Result, lossScenario)) error {
 	for _, profile := range profiles {
 		if err := l.ensureClusters(ctx, profile); err != nil {
 			return err

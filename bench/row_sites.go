@@ -119,11 +119,11 @@ func (l *lab) rowPlannedOperations(ctx context.Context) error {
 // runPlannedOperations updates the site count times with two instances, moves it as often with one, and upgrades the nodes.
 func (c *realCluster) runPlannedOperations(ctx context.Context, count int) error {
 	run := func(args ...string) error {
-		_, err := runCommand(c.command(ctx, c.nodes[0].apiAddr(), args...), nil)
+		_, err := runCommand(c.command(ctx, c.nodes[0].dir, args...), nil)
 		return err
 	}
 	apply := func(replicas, revision int) error {
-		if err := c.applyFile(ctx, c.nodes[0].apiAddr(), c.siteFile(fmt.Sprintf("replicas: %d, env: {REVISION: '%d'}", replicas, revision)), nil); err != nil {
+		if err := c.applyFile(ctx, c.nodes[0].dir, c.siteFile(fmt.Sprintf("replicas: %d, env: {REVISION: '%d'}", replicas, revision)), nil); err != nil {
 			return err
 		}
 		return run("apply", "--wait", "--stable-for", "1ms", filepath.Join(c.dir, "tree.yaml"))

@@ -25,7 +25,7 @@ const (
 func (l *lab) rowUnchangedImages(ctx context.Context) error {
 	return l.withImages(ctx, func(c *realCluster) error {
 		const name = "unchanged"
-		addr, local := c.nodes[0].apiAddr(), "name: "+name+"\nchildren:\n"
+		dataDir, local := c.nodes[0].dir, "name: "+name+"\nchildren:\n"
 		var size int64
 		for i := range localImageCount {
 			id := fmt.Sprint("c", i)
@@ -42,7 +42,7 @@ func (l *lab) rowUnchangedImages(ctx context.Context) error {
 			}
 			local, size = local+formatChild(name, id, l.argv, c.nodes[i%clusterSize], keys), size+b.size
 		}
-		if err := c.applyFile(ctx, addr, local, nil); err != nil {
+		if err := c.applyFile(ctx, dataDir, local, nil); err != nil {
 			return err
 		}
 		if _, err := c.waitUntilRunning(ctx, name); err != nil {
@@ -56,7 +56,7 @@ func (l *lab) rowUnchangedImages(ctx context.Context) error {
 		for range unchangedApplyCount {
 			for _, text := range []string{local, pinned} {
 				began := monotonicNow()
-				if err := c.applyFile(ctx, addr, text, nil); err != nil {
+				if err := c.applyFile(ctx, dataDir, text, nil); err != nil {
 					return err
 				}
 				samples[text] = append(samples[text], toMillis(monotonicNow()-began))
@@ -123,7 +123,7 @@ func (l *lab) measureDeploys(ctx context.Context, c *realCluster, b *build, coun
 			return costs, err
 		}
 		before := c.processorTimeOfNodes()
-		if _, err := l.deployBuild(ctx, c, c.nodes[0].apiAddr(), filepath.Base(b.dir), b, nil); err != nil {
+		if _, err := l.deployBuild(ctx, c, c.nodes[0].dir, filepath.Base(b.dir), b, nil); err != nil {
 			return costs, err
 		}
 		for i, after := range c.processorTimeOfNodes() {

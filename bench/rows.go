@@ -96,7 +96,10 @@ const (
 
 // lossRepetitions is how often a node is lost in each profile. Each repetition includes an election, the
 // detection of the loss, and the node's return.
-var lossRepetitions = map[gossip.Profile]int{gossip.LAN: 8, gossip.Fast: 12}
+var lossRepetitions = map[gossip.Profile]int{gossip.DefaultProfile: 8, gossip.LAN: 8, gossip.Fast: 12}
 
 // profiles are the timing profiles that have goals.
 var profiles = []gossip.Profile{gossip.LAN, gossip.Fast}
+
+// killProfiles adds the default profile, whose long timeouts must not delay the failover after a kill.
+var killProfiles = append([]gossip.Profile{gossip.DefaultProfile}, profiles...)

@@ -12,7 +12,7 @@ import (
 type Profile string
 
 const (
-	LAN  Profile = "lan"  // one site, round trips up to about 50 ms; tolerates pauses of 2 s. The default
+	LAN  Profile = "lan"  // one site, round trips up to about 50 ms; tolerates pauses of 2 s
 	Fast Profile = "fast" // one rack, idle machines: finds a dead node in about 1 s; tolerates pauses of 0.4 s
 	WAN  Profile = "wan"  // several sites, round trips up to about 400 ms
 	// Cloud is for rented machines. It is like LAN, but exclusive children survive pauses of 15 s, and fail over 20 s later.
@@ -21,11 +21,14 @@ const (
 	Patient Profile = "patient"
 )
 
-// ParseProfile reads a profile. The empty string is lan.
+// DefaultProfile is the profile of a new cluster. In stored data, an empty profile is lan.
+const DefaultProfile = Patient
+
+// ParseProfile reads a profile that a user has given. The empty string is DefaultProfile.
 func ParseProfile(s string) (Profile, error) {
 	switch p := Profile(s); p {
 	case "":
-		return LAN, nil
+		return DefaultProfile, nil
 	case LAN, Fast, WAN, Cloud, Patient:
 		return p, nil
 	}

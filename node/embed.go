@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/agent"
@@ -96,7 +97,8 @@ func startEmbedded(ctx context.Context, e Embed) (*Node, error) {
 			return nil, err
 		}
 	}
-	if err := e.prepareDataDir(); err != nil {
+	isProfileAssumed, err := e.prepareDataDir(ctx)
+	if err != nil {
 		return nil, err
 	}
 	if err := h.lockDataDir(&e); err != nil {
@@ -112,13 +114,28 @@ func startEmbedded(ctx context.Context, e Embed) (*Node, error) {
 		return nil, err
 	}
 	ctx, h.cancel = context.WithCancel(ctx)
-	go func() {
-		defer close(h.done)
-		defer h.cancel()
-		h.err = n.Run(ctx)
-		h.unlockDataDir()
-	}()
+	go h.runNode(ctx, n, isProfileAssumed)
 	return n, nil
+}
+
+// runNode runs the node until it stops, and then releases the data dir.
+func (h *embedHost) runNode(ctx context.Context, n *Node, isProfileAssumed bool) {
+	defer close(h.done)
+	var checking sync.WaitGroup
+	var wrongProfile error
+	if isProfileAssumed {
+		checking.Go(func() {
+			wrongProfile = n.checkAssumedProfile(ctx)
+			if wrongProfile != nil {
+				h.cancel()
+			}
+		})
+	}
+	err := n.Run(ctx)
+	h.cancel()
+	checking.Wait()
+	h.err = cmp.Or(wrongProfile, err)
+	h.unlockDataDir()
 }
 
 // flagsToFields replaces the flags of selfware-node with the fields of Embed that a program sets
@@ -141,13 +158,12 @@ func withFieldNames(err error) error {
 	return fieldError{err}
 }
 
-func (e *Embed) prepareDataDir() (err error) {
-	if e.Join == "" {
-		_, err = Init(e.Dir, e.Options)
-		return err
+func (e *Embed) prepareDataDir(ctx context.Context) (isProfileAssumed bool, err error) {
+	if e.Join != "" {
+		return e.joinCluster(ctx)
 	}
-	_, err = Join(e.Dir, e.Join, e.Token, e.Options)
-	return err
+	_, err = Init(e.Dir, e.Options)
+	return false, err
 }
 
 // logAndExit is the default for Fatal. It ends the process even if the logger blocks.

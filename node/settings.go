@@ -40,8 +40,10 @@ type Options struct {
 	// Advertise is the IP or DNS name that other nodes use. The default is Bind or, if Bind is 0.0.0.0
 	// or ::, an address that is determined at each start.
 	Bind, Advertise string
-	Profile         string
-	Labels          map[string]string
+	// Profile is the set of timeouts: patient, lan, cloud, fast or wan. The default is patient. With Start, a node
+	// that joins gets the profile of its cluster.
+	Profile string
+	Labels  map[string]string
 	// CPU, in thousandths of a core, and Memory, in bytes, are what children can reserve. The default is
 	// the capacity of the machine.
 	CPU, Memory int64
@@ -68,8 +70,8 @@ type Settings struct {
 	Advertise string `json:"advertise,omitempty"`
 	// Gossip port (TCP and UDP). The next three ports are the cluster port (TCP), the API port and the relay port (TCP and UDP).
 	Port int `json:"port"`
-	// Timeout profile, the same on all nodes: `lan`, `patient` (rented machines), `cloud`, `fast` (an idle local network) or
-	// `wan` (several sites).
+	// Timeout profile, the same on all nodes: `patient` (rented machines), `lan` (your own hardware), `cloud`, `fast` (an idle
+	// local network) or `wan` (several sites).
 	Profile gossip.Profile `json:"profile"`
 	// Labels of the node, which a tree file can require with `needs`.
 	Labels map[string]string `json:"labels,omitempty"`
@@ -171,7 +173,7 @@ func Load(dir string) (Settings, error) {
 	if err != nil {
 		return s, fmt.Errorf("cannot read %w", err)
 	}
-	s.Profile = cmp.Or(s.Profile, gossip.LAN) // the leader compares only profiles that have a name
+	s.Profile = cmp.Or(s.Profile, gossip.LAN) // not the default of new clusters: a node never changes its profile by itself
 	return s, s.checkRaftLog(dir)
 }
 

@@ -29,7 +29,7 @@ type Config struct {
 	Faults []spec.Fault // in the order of their times
 	// Files are the trees that faults apply, by the name in spec.Fault.Apply.
 	Files   map[string]tree.Spec
-	Profile string // which timeouts apply: lan, patient, cloud, fast or wan; empty is lan
+	Profile string // which timeouts apply: patient, lan, cloud, fast or wan; empty is patient
 	// Typical uses the delays of a quiet network instead of the worst ones.
 	Typical bool
 	For     time.Duration

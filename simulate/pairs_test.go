@@ -122,6 +122,7 @@ func newScene(t *testing.T, r *rand.Rand, edition int, total *coverage) *scene {
 	s.size, s.secret, s.file = s.app.replicas, s.newChange("secret", ""), s.newChange("file", "")
 	s.world = newWorld(Config{
 		Trees: []tree.Spec{parse(t, s.app.file(s.release))}, Nodes: oneOf(r, 3, 3, 4, 5), Typical: oneOf(r, false, true), JobTime: jobTime,
+		Profile: "lan", // see detectionTime
 	})
 	s.world.runProgram = s.runProgram
 	s.times.Tick = 500 * time.Millisecond // most ticks find nothing to do

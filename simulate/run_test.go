@@ -30,6 +30,7 @@ func run(t interface {
 	Fatalf(string, ...any)
 }, cfg Config) Report {
 	t.Helper()
+	cfg.Profile = cmp.Or(cfg.Profile, "lan") // the times in these tests are those of lan
 	r, err := Run(cfg)
 	if err != nil {
 		t.Fatalf("%v", err)

@@ -98,6 +98,7 @@ func (w *world) runUntil(end time.Duration) {
 
 func newWorld(cfg Config) *world {
 	p, _ := gossip.ParseProfile(cfg.Profile) // Validate has checked the profile
+	cfg.Profile = string(p)
 	w := &world{
 		cfg: cfg, times: decide.TimesOf(p), delays: decide.DelaysOf(p, cfg.Typical),
 		machine: fsm.NewAt(fsm.MaxLevel), unreachableSince: make(map[[2]*host]time.Duration), ledger: newLedger(),

@@ -58,7 +58,7 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 		doc: "The protocol of the port. `both` is TCP and UDP on the same port, as for DNS."},
 		enumKind(protocolTCP, tree.ProtocolUDP, tree.ProtocolBoth), protocolTCP, func(p *portDraft) *tree.Protocol { return &p.Protocol }),
 	bind(entry[portDraft]{name: "hold", field: "Port.Hold", examples: []any{"1m"},
-		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 15s, with the profiles `cloud`, `patient` and `wan` 45s."},
+		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 45s, with the profiles `lan` and `fast` 15s."},
 		omitZero(durationKind(time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Hold }),
 	bind(entry[portDraft]{name: "hold_for_update", field: "Port.HoldForUpdate", examples: []any{true},
 		doc: "While an update or a rollback replaces the program, a new connection waits beyond `hold`, for up to 5m."},

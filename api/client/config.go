@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/selfware/selfware/internal/network/ownnode"
 	"github.com/selfware/selfware/supervisor/breaker"
 )
 
@@ -26,7 +27,8 @@ const (
 
 // Config selects the node to use. Set either API or Socket.
 type Config struct {
-	// API is the node's API: "10.0.0.1", "10.0.0.1:7402" or "http://10.0.0.1:7402".
+	// API is the node's API: "10.0.0.1", "10.0.0.1:7402" or "http://10.0.0.1:7402". A node that is embedded
+	// in this program is reached over its unix socket if this is its Self().API.
 	API string
 	// Addresses are APIs of other nodes of the cluster. They are tried in turn when a node cannot be
 	// reached, and the one that answers is used from then on.
@@ -49,7 +51,7 @@ type Config struct {
 	// Credential is what `selfware-node access add NAME --print` has printed. Without CA, it is sent to
 	// this machine only.
 	Credential string
-	// Socket is the path of the node's unix socket.
+	// Socket is the path of the node's unix socket. Root has all rights only there.
 	Socket string
 	// Timeout limits one request, except streams. 0 is 30 s.
 	Timeout time.Duration
@@ -132,7 +134,7 @@ func New(cfg Config) (*Client, error) {
 	}
 	transport := &http.Transport{
 		MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
-		Proxy: http.ProxyFromEnvironment, ExpectContinueTimeout: continueTimeout,
+		Proxy: proxyUnlessOwnNode, DialContext: dialNode(0), ExpectContinueTimeout: continueTimeout,
 	}
 	transport.TLSClientConfig, _ = cfg.tlsConfig() // Validate has checked it
 	c.http = &http.Client{Transport: transport}
@@ -146,10 +148,27 @@ func New(cfg Config) (*Client, error) {
 	case cfg.Dial != nil:
 		c.nodes.useDialFunc(transport, cfg.Dial)
 	case len(cfg.Addresses) > 0: // there are others to ask
-		transport.DialContext = (&net.Dialer{Timeout: dialTimeout}).DialContext
+		transport.DialContext = dialNode(dialTimeout)
 		transport.TLSHandshakeTimeout = dialTimeout
 	}
 	return c, nil
+}
+
+// dialNode returns the dial function of a transport. It uses the unix socket of a node that is embedded in this program.
+func dialNode(timeout time.Duration) func(ctx context.Context, network, address string) (net.Conn, error) {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		if socket := ownnode.Socket(address); socket != "" {
+			network, address = "unix", socket
+		}
+		return (&net.Dialer{Timeout: timeout}).DialContext(ctx, network, address)
+	}
+}
+
+func proxyUnlessOwnNode(r *http.Request) (*url.URL, error) {
+	if ownnode.Socket(r.URL.Host) != "" {
+		return nil, nil
+	}
+	return http.ProxyFromEnvironment(r)
 }
 
 // Close closes idle connections.

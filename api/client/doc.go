@@ -2,6 +2,8 @@
 // dir. The node answers for the whole cluster. Requests and answers have the types of package
 // apitype, so a client links no part of a node.
 //
+//   - Over the socket, and to a node that is embedded in the same program, a client has all rights. Over TCP
+//     on the node's machine, even root has only the role view without a credential.
 //   - From another machine, a client needs a credential and the certificate of the cluster's CA.
 //     `selfware-node access add NAME --print` creates the credential, and `selfware-node access ca`
 //     prints the certificate. With Config.Addresses, the client does not depend on one node.

@@ -65,6 +65,18 @@ func AskDialBack(conn net.Conn, addr string) (expects string, err error) {
 	return expects, nil
 }
 
+// AskProfile returns the profile of the node at addr, or "" if that node does not answer before ctx ends.
+func (d *Dialer) AskProfile(ctx context.Context, addr string) string {
+	conn, err := d.DialPurpose(ctx, addr, Join)
+	if err != nil {
+		return ""
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	profile, _ := AskDialBack(conn, "")
+	return profile
+}
+
 // AskNodes asks the node at the other end of a Join connection for its list of nodes. The answer is the
 // result of the function nodes that was passed to DialBack there.
 func AskNodes(conn net.Conn) (string, error) {

@@ -11,7 +11,7 @@ import (
 )
 
 func TestPlanAnnouncesNoRefusalForASecretThatApplySets(t *testing.T) {
-	cl, err := client.New(client.Config{API: startLive(t, nil).Nodes[0].API()})
+	cl, err := client.New(client.Config{Socket: startLive(t, nil).Nodes[0].Socket()})
 	if err != nil {
 		t.Fatal(err)
 	}

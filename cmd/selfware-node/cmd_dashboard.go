@@ -6,7 +6,7 @@ import (
 
 func dashboardCommand() *cli.Command {
 	return &cli.Command{
-		Name: "dashboard", Usage: "serve the web dashboard on this machine, using your login",
+		Name: "dashboard", Usage: "serve the web dashboard on this machine, using your login or the local node",
 		Description: "   Only browsers that run under your own user account can open the dashboard. If a node does not answer,\n" +
 			"   the dashboard switches to another node of the cluster that you are logged in to.",
 		Flags:  []cli.Flag{dashboardListenFlag()},

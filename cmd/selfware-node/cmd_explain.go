@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/operator/downtime"
 )
 
@@ -19,7 +20,7 @@ func explainCommand() *cli.Command {
 			"   With --file, the tree is read from a file and no cluster is needed.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "file", Usage: "read the tree from this `FILE` instead of the cluster"},
-			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "with --file: the timeout `PROFILE` to assume: lan, patient, cloud, fast or wan"},
+			&cli.StringFlag{Name: "profile", Value: string(gossip.DefaultProfile), Usage: "with --file: the timeout `PROFILE` to assume: patient, lan, cloud, fast or wan"},
 			jsonFlag(), staleFlag(),
 		},
 		Action: showExplanation,

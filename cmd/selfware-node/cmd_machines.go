@@ -38,7 +38,7 @@ func machinesCommand() *cli.Command {
 				Flags: machineFlags(installSourceFlag(),
 					&cli.StringFlag{Name: "network", Usage: "`CIDR` of the network between the nodes (default: a private network that works, or else the addresses that SSH reaches)"},
 					&cli.StringFlag{Name: "publish", Usage: "`WHERE` nodes on a private network open ports with the key publish: private or public (default: ask; private with --yes)"},
-					&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE` of a new cluster: lan, patient (rented machines), cloud, fast or wan (several sites) (default: the plan proposes patient; lan with --yes)"}),
+					&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE` of a new cluster: patient (rented machines), lan (your own hardware), cloud, fast or wan (several sites) (default: patient)"}),
 				Action: withMachines(addMachines),
 			},
 			{
@@ -157,7 +157,6 @@ func parseAddOptions(c *cli.Context) (options machines.AddOptions, err error) {
 			"Should ports with `publish` (in Compose, `ports`) be public too, including those of databases?"
 		return shouldPrompt(c) && !c.Bool("dry-run") && askForConfirmation(c, question) == nil
 	}
-	options.ProposesPatient = shouldPrompt(c)
 	options.SavedLogins = logins.List()
 	return options, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -32,7 +33,7 @@ func simulateCommand() *cli.Command {
 			&cli.IntFlag{Name: "random", Usage: "simulate `N` random faults", DefaultText: "none"},
 			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "seed for --random; the same `NUMBER` gives the same faults"},
 			&cli.BoolFlag{Name: "plan", Usage: "only print the faults of --random, in the format of --faults", DisableDefaultText: true},
-			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "timeout `PROFILE` to assume: lan, patient, cloud, fast or wan"},
+			&cli.StringFlag{Name: "profile", Value: string(gossip.DefaultProfile), Usage: "timeout `PROFILE` to assume: patient, lan, cloud, fast or wan"},
 			&cli.StringFlag{Name: "delays", Value: "worst", Usage: "assume the worst or the typical `DELAYS` of the profile"},
 			&cli.DurationFlag{Name: "for", Value: 10 * time.Minute, Usage: "`DURATION` to simulate"},
 			&cli.StringFlag{Name: "start", Value: simulate.DefaultStart, Usage: "date and `TIME` at the start, for the schedules of jobs"},

@@ -25,7 +25,7 @@ func settingsFlags() []cli.Flag {
 		&cli.StringFlag{Name: "name", Usage: "`NAME` of the node (default: the host name)"},
 		&cli.StringFlag{Name: "bind", Usage: "`IP` address to listen on (default: 127.0.0.1; for join, the address from which this machine reaches ADDR)"},
 		&cli.StringFlag{Name: "advertise", Usage: "`ADDRESS` at which other nodes reach this node (default: --bind, or the address found at each start if that is 0.0.0.0 or ::)"},
-		&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE`, the same on all nodes: lan, patient (rented machines), cloud, fast (an idle local network) or wan (several sites) (default: lan; for join, the cluster's profile)"},
+		&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE`, the same on all nodes: patient (rented machines), lan (your own hardware), cloud, fast (an idle local network) or wan (several sites) (default: patient; for join, the cluster's profile)"},
 		&cli.StringSliceFlag{Name: "label", Usage: "give the node the label `KEY=VALUE`, which a tree file can require with the key needs; may be repeated"},
 		&cli.StringFlag{Name: "cpu", Usage: "CPU `CORES` that children can reserve, such as 4 or 1500m (default: all)"},
 		&cli.StringFlag{Name: "memory", Usage: "memory in `BYTES` that children can reserve, such as 8GiB (default: all)"},

@@ -262,7 +262,7 @@ func addProfiles(p *reference.Page) {
 		rows = append(rows, row)
 	}
 	p.Table([]string{"", "`fast`", "`lan`", "`cloud`", "`patient`", "`wan`"}, rows)
-	p.Add("Use `patient` on rented machines. [Benchmarks](../benchmarks.md#which-profile-to-choose) compares the profiles, and " +
+	p.Add("A new cluster gets `patient`, which suits rented machines. [Benchmarks](../benchmarks.md#which-profile-to-choose) compares the profiles, and " +
 		"[Maintenance](../guides/maintenance.md#change-the-profile) shows how to change it.")
 }
 

@@ -1,7 +1,7 @@
 # Saves the cluster's state and the files of its trees into a volume every night, and
 # keeps the last backups. See docs/guides/backup.md.
 #
-# The job has no `user`: as root, it may use the API of its node without a credential.
+# The job has no `user`: as root, it may use the socket of its node without a credential.
 edition: 2
 name: backup
 children:

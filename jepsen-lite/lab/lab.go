@@ -240,7 +240,7 @@ type Config struct {
 	Backend string
 	// Nodes is the number of nodes. The default is 5, or 3 for compose, as in docker-compose.yml.
 	Nodes   int
-	Profile string // selfware-node's --profile; "" is its default
+	Profile string // selfware-node's --profile; "" is lan
 	// Binary is the selfware-node to run. If empty it is built from this module
 	// into the temporary folder of the lab.
 	Binary string

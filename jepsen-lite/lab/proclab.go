@@ -2,6 +2,7 @@ package lab
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -128,11 +129,7 @@ func (l *procLab) addNode(ctx context.Context) (*procNode, error) {
 
 // setupFlags returns the flags with which init and join prepare the node's data dir.
 func (n *procNode) setupFlags() []string {
-	args := []string{"--data", n.dir, "--name", n.name, "--bind", n.IP(), "--no-run"}
-	if p := n.lab.cfg.Profile; p != "" {
-		args = append(args, "--profile", p)
-	}
-	return args
+	return []string{"--data", n.dir, "--name", n.name, "--bind", n.IP(), "--no-run", "--profile", cmp.Or(n.lab.cfg.Profile, "lan")}
 }
 
 // prepareJoin prepares the node's empty data dir for joining through joinAddr.

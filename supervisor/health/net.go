@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -37,13 +38,17 @@ var httpClient = &http.Client{
 // Name returns "http" and the URL.
 func (c HTTP) Name() string { return "http " + c.redactedURL() }
 
-// redactedURL returns the URL without its password, because the results of checks appear in events and
-// logs.
+// redactedURL returns the URL without its password and its query, which may have a token. The results of checks
+// appear in events and logs.
 func (c HTTP) redactedURL() string {
-	if u, err := url.Parse(c.URL); err == nil && u.User != nil {
-		return u.Redacted()
+	u, err := url.Parse(c.URL)
+	if err != nil {
+		return c.URL
 	}
-	return c.URL
+	if u.RawQuery != "" {
+		u.RawQuery = "xxxxx"
+	}
+	return u.Redacted()
 }
 
 // Check makes the request.
@@ -54,8 +59,10 @@ func (c HTTP) sendGet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	req.Header.Set("X-Selfware-Health-Check", "1") // the API of a node gives such a request no more than the role view
 	resp, err := httpClient.Do(req)
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		failed.URL = c.redactedURL()
+	}
 	if err != nil {
 		return err
 	}

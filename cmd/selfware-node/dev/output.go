@@ -17,13 +17,13 @@ func (d *devCluster) printNotice(format string, args ...any) {
 }
 
 func (d *devCluster) printBanner() {
-	d.printf("%d nodes run on this machine; their data and logs are in %s\n", len(d.members), d.dir)
+	d.printf("%d nodes run on this machine, with the profile %s; their data and logs are in %s\n", len(d.members), d.cfg.Profile, d.dir)
 	for _, m := range d.members {
 		d.printf("  %s  pid %-8d gossip %s:%d  cluster :%d  API http://%s:%d\n", m.name, m.pid, m.bind, m.port, m.port+1, m.bind, m.port+2)
 	}
 	at := fmt.Sprintf("%s --data %s", d.cfg.Called, d.dir)
 	last := d.members[len(d.members)-1] // the first node leads, so the user will be asked to kill it
-	d.printf("The dashboard is at http://%s:%d/ui/ and on every other node.\n", last.bind, last.port+2)
+	d.printf("The dashboard is at http://%s:%d/ui/ and on every other node. To get its buttons and logs too, run:\n  %s dashboard\n", last.bind, last.port+2, at)
 	d.printf("Inspect the cluster from another terminal:\n")
 	for _, command := range []string{"status", "tree", "events -f"} {
 		d.printf("  %s %s\n", at, command)

@@ -135,13 +135,7 @@ func (m *reachCheck) openClusterPort(ctx context.Context) (stop func(), err erro
 func (m *reachCheck) fetchProfile(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	conn, err := m.dialer.DialPurpose(ctx, m.contactAddr, mux.Join)
-	if err != nil {
-		return ""
-	}
-	defer conn.Close()
-	profile, _ := mux.AskDialBack(conn, "")
-	return profile
+	return m.dialer.AskProfile(ctx, m.contactAddr)
 }
 
 // dialFromBindAddress connects from the address that the new node will use. Connections that only fetch

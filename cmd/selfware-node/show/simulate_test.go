@@ -83,7 +83,7 @@ func TestSchedules(t *testing.T) {
 
 func TestSimulation(t *testing.T) {
 	for _, typical := range []bool{false, true} {
-		cfg := simulate.Config{Trees: []tree.Spec{playedTree(t)}, Nodes: 3, For: 5 * time.Minute, Typical: typical}
+		cfg := simulate.Config{Trees: []tree.Spec{playedTree(t)}, Nodes: 3, Profile: "lan", For: 5 * time.Minute, Typical: typical}
 		var err error
 		if cfg.Faults, err = spec.ParseFaults("plan", []byte(wentWrong), simulate.NodeNames(3), cfg.Workers(), nil); err != nil {
 			t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/logins"
@@ -41,8 +42,6 @@ type AddOptions struct {
 	AskPublic func() bool
 	// Profile is the timing profile of a new cluster, or empty for the default.
 	Profile string
-	// ProposesPatient makes patient the default. It is set if a person reads and confirms the plan.
-	ProposesPatient bool
 	// SavedLogins are the user's logins. A machine of a cluster with another name is refused.
 	SavedLogins []logins.File
 }
@@ -101,8 +100,8 @@ func (o *Operator) planAdd(ctx context.Context, c Cluster, options AddOptions) (
 	if err := o.chooseNetwork(ctx, p, options.Network); err != nil {
 		return nil, err
 	}
-	if p.seed == nil && options.ProposesPatient {
-		p.profile = cmp.Or(p.profile, "patient")
+	if p.seed == nil { // the machines may get a version with another default
+		p.profile = cmp.Or(p.profile, string(gossip.DefaultProfile))
 	}
 	return p, p.choosePublish(options)
 }
@@ -302,10 +301,7 @@ func (o *Operator) printAddPlan(p *addPlan) {
 }
 
 func (o *Operator) printProfileAdvice(profile string) {
-	switch profile {
-	case "":
-		o.printLine("It gets the profile lan. On rented machines, use --profile patient, so that a short pause restarts nothing.")
-	case "patient":
+	if profile == string(gossip.Patient) {
 		o.printLine("It gets the profile patient, for rented machines: children survive a pause of 15 s, and leave a dead machine 15 to 20 s later than with --profile lan.")
 	}
 }

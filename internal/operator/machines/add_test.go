@@ -170,21 +170,19 @@ func TestAddSaysHowToRemoveALostNode(t *testing.T) {
 	})
 }
 
-func TestAddProposesPatientOnlyForANewCluster(t *testing.T) {
+func TestAddChoosesPatientOnlyForANewCluster(t *testing.T) {
 	for _, c := range []struct {
 		existing              int
-		isAttended            bool
 		given, want, wantText string
 	}{
-		{isAttended: true, want: "patient", wantText: "It gets the profile patient"},
-		{isAttended: true, given: "lan", want: "lan"},
-		{isAttended: true, existing: 1},
-		{wantText: "use --profile patient"},
+		{want: "patient", wantText: "It gets the profile patient"},
+		{given: "lan", want: "lan"},
+		{existing: 1},
 	} {
 		withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
 			f.setUpByHand(c.existing)
 			options := addOptionsFor("h1 h2 h3")
-			options.Profile, options.ProposesPatient = c.given, c.isAttended
+			options.Profile = c.given
 			added, err := f.operator.Add(t.Context(), Cluster{}, options)
 			wantSuccess(t, err)
 			wantText(t, f.output.String(), c.wantText)

@@ -39,7 +39,7 @@ func startNode(t *testing.T, cgroup string, uid int) *node {
 	n := &node{T: t, home: filepath.Join(cgroups, cgroup), data: "/run/" + t.Name()}
 	n.keeper = exec.Command("sh", "-ec", `mkdir $1 $2; chown -R $3 $1 $2; echo 0 >$1/cgroup.procs
 		[ $3 = 0 ] || echo -500 >/proc/self/oom_score_adj
-		exec setpriv --reuid $3 selfware-node init --name n1 --data $2`, "sh", n.home, n.data, fmt.Sprint(uid))
+		exec setpriv --reuid $3 selfware-node init --profile lan --name n1 --data $2`, "sh", n.home, n.data, fmt.Sprint(uid))
 	var log bytes.Buffer
 	n.keeper.Stderr = &log
 	n.must(n.keeper.Start())
@@ -78,7 +78,7 @@ func (n *node) apply(children ...string) {
 	request, err := http.NewRequest(http.MethodPut, apiURL+"/trees/t", strings.NewReader("name: t\nchildren:\n- "+strings.Join(children, "\n- ")))
 	n.must(err)
 	request.Header.Set("Content-Type", "application/yaml")
-	answer, err := http.DefaultClient.Do(request) // to start a command takes long here
+	answer, err := (&lab.Node{Dir: n.data}).AdminClient().Do(request) // to start a command takes long here
 	n.must(err)
 	defer answer.Body.Close()
 	if text, _ := io.ReadAll(answer.Body); answer.StatusCode >= 300 {

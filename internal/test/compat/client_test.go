@@ -26,7 +26,6 @@ type client struct {
 	tree  tree
 	mark  func(string) string
 	nodes []*lab.Node
-	http  http.Client
 	over  chan struct{}
 	done  sync.WaitGroup
 	turn  sync.Mutex // held during a round of requests
@@ -69,7 +68,6 @@ func (c *client) asks(round int) []ask {
 
 // start begins to write. It ends with the test.
 func (c *client) start(t *testing.T) {
-	c.http.Timeout = 20 * time.Second
 	c.over = make(chan struct{})
 	t.Cleanup(func() {
 		close(c.over)
@@ -138,7 +136,7 @@ func (c *client) try(node *lab.Node, a ask, id string) (code string, err error) 
 	if a.method == http.MethodPut {
 		r.Header.Set("Content-Type", "application/yaml")
 	}
-	res, err := c.http.Do(r)
+	res, err := node.AdminClient().Do(r)
 	if err != nil {
 		return "", err
 	}

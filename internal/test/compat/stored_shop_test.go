@@ -61,7 +61,7 @@ func unpackShop(s stored) {
 func restoreShop(s stored) {
 	unpackStored(s.T, s.file("repository.tar.gz"), "/srv/repository")
 	p := s.Nodes[0]
-	s.command("init", "--no-run", "--name", p.Name, "--bind", p.IP, "--label", "role=edge")
+	s.command("init", "--no-run", "--name", p.Name, "--bind", p.IP, "--label", "role=edge", "--profile", "lan")
 	s.Start(p)
 	s.Settled()
 	s.command("urls", "set", "--acme", "private")

@@ -96,8 +96,9 @@ func TestPortsPostgresDumps(t *testing.T) {
 // TestPortsClusterBackup rebuilds a cluster and its database from what the two jobs have saved, without the sources.
 func TestPortsClusterBackup(t *testing.T) {
 	s := newDatabaseSite(t)
-	// Each node of a site has a data dir with another path, so the job uses the address of its node.
-	s.sh(`sed -i 's/KEEP: "7"/KEEP: "2"/; s|--data /var/lib/selfware|--api 127.0.0.1:7402|' ` + sources + "/examples/backup/backup.yaml")
+	// Each node of a site has a data dir with another path.
+	const command = `run: [sh, -c, "./save.sh --data /srv/${SELFWARE_NODE}/data"]`
+	s.sh(`sed -i 's/KEEP: "7"/KEEP: "2"/; s|run: .*|` + command + `|' ` + sources + "/examples/backup/backup.yaml")
 	s.apply("backup/backup")
 	s.sh("sw recovery-code > /srv/code; " + s.queryCommand("create table orders as select 1 as id, 'tea' as item"))
 	dump := s.runBackupJob("db/backup")

@@ -1,6 +1,7 @@
 package daemontest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -94,9 +95,7 @@ func (s *site) formCluster() {
 		if i > 0 {
 			how = "join " + s.Nodes[0].IP + " --token " + s.sh("sw token")
 		}
-		if s.profile != "" {
-			how += " --profile " + s.profile
-		}
+		how += " --profile " + cmp.Or(s.profile, "lan")
 		s.sh(fmt.Sprintf("on %s %q %s --data %q --name %[1]s --bind 0.0.0.0 --advertise %[5]s --store %[6]s/%[1]s --no-run",
 			n.Name, s.Bin, how, n.Dir, n.IP, s.stores))
 		s.Start(n)

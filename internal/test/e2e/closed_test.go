@@ -158,7 +158,7 @@ func TestNothingReadablePasses(t *testing.T) {
 
 // hidesTokens fails if a log at level debug, or any answer to an admin, has one of these or a private key.
 func (c *cluster) hidesTokens(tokens ...string) {
-	all := c.answers(c.Nodes[0].API())
+	all := c.answers(c.Nodes[0])
 	for _, p := range c.Nodes {
 		all[c.LogFile(p)], _ = os.ReadFile(c.LogFile(p))
 	}

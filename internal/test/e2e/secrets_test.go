@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -140,7 +139,7 @@ func (c *cluster) searchFor(secrets ...string) {
 		data, _ := os.ReadFile(list)
 		look(list, data)
 	}
-	answers := c.answers(running.API())
+	answers := c.answers(running)
 	for path, text := range answers {
 		look("GET "+path, text)
 	}
@@ -150,10 +149,10 @@ func (c *cluster) searchFor(secrets ...string) {
 }
 
 // answers asks a node for all that can be read.
-func (c *cluster) answers(base string) map[string][]byte {
+func (c *cluster) answers(n *lab.Node) map[string][]byte {
 	c.T.Helper()
 	get := func(path string) ([]byte, error) {
-		resp, err := http.Get(base + path)
+		resp, err := n.AdminClient().Get(n.API() + path)
 		if err != nil {
 			return nil, err
 		}

@@ -2,6 +2,9 @@ package lab
 
 import (
 	"cmp"
+	"context"
+	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,8 +33,19 @@ func (n *Node) IsRunning() bool { return n.cmd != nil }
 // PID returns the pid of the node's keeper.
 func (n *Node) PID() int { return n.cmd.Process.Pid }
 
-// API returns the URL of the node's API.
+// API returns the URL of the node's API. Without a credential, a test has the role view there.
 func (n *Node) API() string { return "http://" + n.IP + ":7402" }
+
+// Socket returns the path of the node's unix socket, where a test has all rights.
+func (n *Node) Socket() string { return filepath.Join(n.Dir, "api.sock") }
+
+// AdminClient returns a client that sends each request to the node's socket, whatever the host of its URL is.
+func (n *Node) AdminClient() *http.Client {
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "unix", n.Socket())
+	}
+	return &http.Client{Timeout: 20 * time.Second, Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}
+}
 
 // LogFile returns the path of a node's log.
 func (c *Cluster) LogFile(n *Node) string { return filepath.Join(c.logDir, n.Name+".log") }

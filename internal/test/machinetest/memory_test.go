@@ -21,7 +21,7 @@ func TestMemory(t *testing.T) {
 	s.runStep("deploy", func() {
 		s.installClient(lab.Binary(s.t))
 		s.copyProject()
-		s.runAndLog("selfware-node machines add --yes --profile patient root@203.0.113.1")
+		s.runAndLog("selfware-node machines add --yes root@203.0.113.1")
 		s.run(usePebble)
 		s.run("sed -i '/mirror:/d; /replicas:/d; s/@hourly/@yearly/' compose.yaml")
 		s.followSection("Deploy the site")

@@ -16,7 +16,7 @@ func TestDebianTesting(t *testing.T) {
 	m := s.machines[0]
 	s.runStep("add", func() {
 		s.installClient(lab.Binary(s.t))
-		s.runAndLog("selfware-node machines add --yes --profile patient root@203.0.113.1")
+		s.runAndLog("selfware-node machines add --yes root@203.0.113.1")
 		m.runAndLog("uname -r; systemctl is-active earlyoom")
 	})
 	s.runStep("init", func() { runContainerWithInit(m) })

@@ -12,7 +12,7 @@ mount --bind /run/lab/sudoers /etc/sudoers
 
 export SELFWARE_DATA=/var/lib/selfware
 if [ "$1" = 1 ]; then
-	selfware-node init --no-run --name n1 --bind 10.0.0.1
+	selfware-node init --no-run --name n1 --bind 10.0.0.1 --profile lan
 	selfware-node token >/run/lab/token
 else
 	selfware-node join 10.0.0.1 --token-file /run/lab/token --no-run --name "n$1" --bind "10.0.0.$1"
