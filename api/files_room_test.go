@@ -112,7 +112,7 @@ func TestOldRevisionsGiveWay(t *testing.T) {
 }
 
 func TestAdviceOfADeployWithoutRoom(t *testing.T) {
-	const twoFolders = "name: shop\nchildren: [{id: api, files: ./build, run: ./api}, {id: b, files: ./b, run: ./api}]\n"
+	const twoFolders = "name: shop\nupdate: none\nchildren: [{id: api, files: ./build, run: ./api}, {id: b, files: ./b, run: ./api}]\n"
 	setDisks := func(w *filesWorld, disk *store.Disk, ids ...string) {
 		for _, id := range ids {
 			w.stores[id].emptyDisk.Store(disk)

@@ -161,7 +161,7 @@ func blocksOfNoise(count int) []byte {
 	return data
 }
 
-const shippedShop = "name: shop\nchildren: [{id: api, files: ./build, run: ./api}]\n"
+const shippedShop = "name: shop\nupdate: none\nchildren: [{id: api, files: ./build, run: ./api}]\n"
 
 func (w *filesWorld) file(text string) upload.File {
 	return upload.File{Path: filepath.Join(w.dir, "shop.yaml"), Text: text}

@@ -11,7 +11,7 @@ func TestDrainExplainsAChildThatNeverMoves(t *testing.T) {
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: db, run: x, move_after: never}]\n", "ann"))(t)
 	w.start("t/db", w.nodes[1], 42)
-	want := apitype.Leaving{Path: "t/db", Nowhere: "it has move_after: never, so it waits for this node", Pinned: true}
+	want := apitype.Leaving{Path: "t/db", Nowhere: "it has move_after: never, so it waits for this node", Stays: true, Pinned: true}
 	if all := must(c.Leaving(t.Context(), "n2"))(t); len(all) != 1 || all[0] != want {
 		t.Errorf("got %+v, want %+v", all, want)
 	}
@@ -22,7 +22,7 @@ func TestDrainExplainsThatTheNodeIsTheOnlyOne(t *testing.T) {
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "t", "name: t\nchildren: [{id: db, run: x}]\n", "ann"))(t)
 	w.start("t/db", w.nodes[0], 42)
-	want := apitype.Leaving{Path: "t/db", Nowhere: "this is the only node in the cluster"}
+	want := apitype.Leaving{Path: "t/db", Nowhere: "this is the only node in the cluster", Stays: true}
 	if all := must(c.Leaving(t.Context(), "n1"))(t); len(all) != 1 || all[0] != want {
 		t.Errorf("got %+v, want %+v", all, want)
 	}

@@ -19,11 +19,11 @@ import (
 
 // pauseFinder walks a tree file that has not been applied yet.
 type pauseFinder struct {
-	edition  int
-	profile  string
-	restarts map[string]bool // the paths of the children that the file restarts
-	sizes    map[string]int  // the number of instances of the children that an operator has scaled
-	notes    []applynote.Note
+	hasServiceRules bool
+	profile         string
+	restarts        map[string]bool // the paths of the children that the file restarts
+	sizes           map[string]int  // the number of instances of the children that an operator has scaled
+	notes           []applynote.Note
 }
 
 // pauseNotes returns a note for each child with a URL or a published port that stops before its successor starts.
@@ -36,7 +36,7 @@ func (s *Server) pauseNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 }
 
 func findPauses(old, next *tree.Spec, scaled []tree.Scaled, profile string) []applynote.Note {
-	f := pauseFinder{edition: next.Edition, profile: profile, restarts: make(map[string]bool), sizes: make(map[string]int)}
+	f := pauseFinder{hasServiceRules: next.HasServiceRules(), profile: profile, restarts: make(map[string]bool), sizes: make(map[string]int)}
 	for _, change := range spec.Diff(old, next) {
 		f.restarts[change.Path] = change.Effect == spec.Restarts || change.Effect == spec.InTurn
 	}
@@ -135,7 +135,7 @@ func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tr
 	if c.Many() {
 		policy = cmp.Or(c.Update, policy)
 	}
-	startsFirst := policy != nil && (policy.Order == tree.StartFirst || policy.Order == "" && f.edition >= tree.EditionServices)
+	startsFirst := policy != nil && (policy.Order == tree.StartFirst || policy.Order == "" && f.hasServiceRules)
 	switch conflict := c.StartFirstConflict(exclusive); {
 	case size == 0, c.Many() && startsFirst && conflict == "", policy != nil && (c.EachNode || size > policy.Parallel):
 		return pauseAdvice{}

@@ -169,7 +169,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	notes = slices.Concat(
 		notes,
 		applynote.WithCode(applynote.Encrypted, valueNotes...),
-		applynote.WithCode(applynote.Edition, editionNotes(old, next)...),
+		applynote.WithCode(applynote.Defaults, serviceRuleNotes(old)...),
 		applynote.WithCode(applynote.Change, spec.Reasons(changes)...),
 		applynote.WithCode(applynote.Scale, s.scaleNotes(next)...),
 		applynote.WithCode(applynote.Labels, s.labelMismatchNotes(next.Name)...),

@@ -15,10 +15,10 @@ func TestApplyNamesTheRevisionAndItsEffects(t *testing.T) {
 	c := newWorld(t, 2).nodes[1].client(t)
 	const rolling = "name: t\nupdate: {parallel: %d}\nchildren: [{id: web, run: %s, replicas: 3}]"
 	for _, step := range []struct{ file, message, want string }{
-		{"name: t\nchildren: [{id: a, run: v1}, {id: b, run: v1}]", "", "Applied t (revision 1): 2 children will start"},
-		{"name: t\nchildren: [{id: a, run: v2}]", "", "Applied t (revision 2): 1 child will restart; 1 child will stop"},
-		{"name: t\nchildren: [{id: a, run: v2}]", "again", "Applied t (revision 2); the message was not stored, because the file has not changed"},
-		{"name: t\nchildren: [{id: web, run: v1, replicas: 3}]", "", "Applied t (revision 3): 3 children will start; 1 child will stop"},
+		{"name: t\nupdate: none\nchildren: [{id: a, run: v1}, {id: b, run: v1}]", "", "Applied t (revision 1): 2 children will start"},
+		{"name: t\nupdate: none\nchildren: [{id: a, run: v2}]", "", "Applied t (revision 2): 1 child will restart; 1 child will stop"},
+		{"name: t\nupdate: none\nchildren: [{id: a, run: v2}]", "again", "Applied t (revision 2); the message was not stored, because the file has not changed"},
+		{"name: t\nupdate: none\nchildren: [{id: web, run: v1, replicas: 3}]", "", "Applied t (revision 3): 3 children will start; 1 child will stop"},
 		{fmt.Sprintf(rolling, 1, "v2"), "", "Applied t (revision 4): 3 instances will be updated, one at a time"},
 		{fmt.Sprintf(rolling, 2, "v3"), "", "Applied t (revision 5): 3 instances will be updated, 2 at a time"},
 		{fmt.Sprintf(rolling, 2, "v3"), "", "Applied t (revision 5): 3 instances will be updated, 2 at a time; an earlier change began this update"},
@@ -34,7 +34,7 @@ func TestApplyNamesTheRevisionAndItsEffects(t *testing.T) {
 
 func TestHistoryTellsRevisionsApart(t *testing.T) {
 	c := newWorld(t, 2).nodes[1].client(t)
-	const file = "name: t\nchildren: [{id: web, run: x, env: {KEPT: a, %s}}]"
+	const file = "name: t\nupdate: none\nchildren: [{id: web, run: x, env: {KEPT: a, %s}}]"
 	must(c.WithMessage("first & <best>").Apply(t.Context(), "t", fmt.Sprintf(file, "MODE: a, OLD: ''"), "ann"))(t)
 	must(c.WithMessage("second").ApplyAll(t.Context(), []string{fmt.Sprintf(file, "MODE: b"), "name: u\nchildren: [{id: a, run: x}]"}))(t)
 	done := must(c.Rollout(t.Context(), tree.RolloutRevert, "t"))(t)
@@ -102,7 +102,7 @@ func TestPlanHasTheRefusal(t *testing.T) {
 func TestPlanSaysThatAnApplyWithAForeignURLIsRefused(t *testing.T) {
 	w := newWorld(t, 2)
 	c := w.nodes[0].client(t)
-	const rest = "\nedition: 2\nchildren: [{id: web, run: x, ports: {http: {at: 8080, url: 'http://shop.test'}}}]"
+	const rest = "\nchildren: [{id: web, run: x, ports: {http: {at: 8080, url: 'http://shop.test'}}}]"
 	must(c.Apply(t.Context(), "shop", "name: shop"+rest, ""))(t)
 	if p := must(c.Plan(t.Context(), "name: staging"+strings.Replace(rest, "8080", "8081", 1)))(t); !strings.HasPrefix(p.Notes[0], "an apply will be refused: staging/web") {
 		t.Errorf("the plan is %+v", p)

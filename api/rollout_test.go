@@ -17,7 +17,7 @@ func TestRollout(t *testing.T) {
 	w := newWorld(t, 2)
 	c := w.nodes[1].client(t)
 	file := func(version string) string {
-		return "name: roll\nupdate: {min_ready: 1h}\nchildren: [{id: a, run: ./" + version + "}, {id: b, run: ./" + version + "}]\n"
+		return "name: roll\nupdate: {min_ready: 1h, auto_revert: false}\nchildren: [{id: a, run: ./" + version + "}, {id: b, run: ./" + version + "}]\n"
 	}
 	must(c.Apply(t.Context(), "roll", file("v1"), "ann"))(t)
 	w.start("roll/a", w.nodes[1], 42)

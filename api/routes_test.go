@@ -117,7 +117,7 @@ func TestLeaving(t *testing.T) {
 	}
 	_, err := c.Leaving(t.Context(), "n9")
 	wantCode(t, err, apitype.CodeNotFound, "n9")
-	must(c.Drain(t.Context(), "n2"))(t)
+	must(c.ForceDrain(t.Context(), "n2"))(t)
 	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: "t/one", Epoch: w.epoch("t/one"), Type: tree.EventExited}}})
 	for _, ch := range must(c.Tree(t.Context(), "t"))(t).Children {
 		if ch.Nowhere != (ch.Path == "t/one") {
@@ -150,7 +150,7 @@ func TestSpecAndPlan(t *testing.T) {
 		t.Errorf("the plan of what runs is %+v", plan)
 	}
 	plan := must(c.Plan(t.Context(), strings.Replace(text, "redis-server", "valkey-server", 1)))(t)
-	if len(plan.Changes) != 1 || plan.Changes[0].Path != "shop/store" || plan.Changes[0].Effect != "restarts" {
+	if len(plan.Changes) != 1 || plan.Changes[0].Path != "shop/store" || plan.Changes[0].Effect != "restarts in turn" {
 		t.Errorf("plan %+v", plan)
 	}
 	if plan := must(c.Plan(t.Context(), strings.Replace(text, "shop", "new", 1)))(t); !plan.New || len(plan.Changes) != 4 {

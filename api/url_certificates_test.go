@@ -22,7 +22,7 @@ func TestTokenCannotChangeCertificateOfSharedHost(t *testing.T) {
 			w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: new(must(spec.Parse("", []byte(file)))(t))})
 		}
 		shop := func(keys string) string {
-			return fmt.Sprintf("{name: shop, children: [{id: a, run: ./a, user: shop, ports: {p: {at: 8080, url: 'https://%s'%s}}}]}", host, keys)
+			return fmt.Sprintf("{name: shop, update: none, children: [{id: a, run: ./a, user: shop, ports: {p: {at: 8080, url: 'https://%s'%s}}}]}", host, keys)
 		}
 		expect := func(want int, method, path, body string) {
 			t.Helper()

@@ -66,7 +66,7 @@ func (l *lab) deployBuild(ctx context.Context, c *realCluster, addr, treeName st
 	if err != nil {
 		return nil, err
 	}
-	text := "name: " + treeName + "\nchildren:\n"
+	text := "name: " + treeName + "\nupdate: none\nchildren:\n"
 	var paths []string
 	for _, m := range c.nodes {
 		text += formatChild(treeName, m.name, l.argv, m, keys)

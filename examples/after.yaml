@@ -5,7 +5,6 @@
 #   selfware-node apply examples/after.yaml    # waits for shop/store
 #   selfware-node apply examples/shop.yaml     # now both trees run
 
-edition: 2
 name: reports
 after: shop/store
 restart_policy: {max_restarts: 8, max_seconds: 60, backoff: {exponential: {base: 200ms, max: 5s}}}

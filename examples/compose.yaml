@@ -6,7 +6,6 @@
 #
 # To apply it from a checkout, run `make bin/shopd` first.
 
-edition: 2
 name: demo
 strategy: one_for_one
 restart_policy: {max_restarts: 100, max_seconds: 60, backoff: {fixed: 100ms}}

@@ -7,7 +7,6 @@
 #   curl -s 127.0.0.11:7402/v1/epoch/fenced/counter      # get the current token from any node
 #   bin/selfware-node explain fenced                     # show the worst-case downtime
 
-edition: 2
 name: fenced
 
 children:

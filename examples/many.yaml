@@ -9,7 +9,6 @@
 #   selfware-node scale many/jobs 6
 #   selfware-node restart many/tick      # one instance at a time
 
-edition: 2
 name: many
 strategy: one_for_one
 restart_policy: {max_restarts: 10, max_seconds: 60, backoff: {fixed: 200ms}}

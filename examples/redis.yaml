@@ -7,7 +7,6 @@
 # Relative paths start at the node's working directory, so start the node from the
 # root of the checkout, or use absolute paths. All programs listen on 127.0.0.1 and
 # declare no ports, so this tree works only with all nodes on one machine.
-edition: 2
 name: redis
 strategy: rest_for_one            # if Redis restarts, the children listed after it restart too
 restart_policy: {max_restarts: 5, max_seconds: 60, backoff: {exponential: {base: 200ms, max: 5s}}}

@@ -8,7 +8,6 @@
 #   sed 's/exec sleep 1000/exit 3/' examples/rolling.yaml | selfware-node apply - --wait    # fails
 #   selfware-node why rolling
 
-edition: 2
 name: rolling
 update: {min_ready: 3s} # how long each new instance must stay up (default: 10s)
 restart_policy: {max_restarts: 10, max_seconds: 60, backoff: {fixed: 200ms}}

@@ -11,7 +11,6 @@
 # `make demo` and `make bin/shopd` build the shop's program. `apply` uploads it, so
 # the nodes need nothing but selfware.
 
-edition: 2 # the defaults for services: retries, and rolling updates with rollback
 name: shop # the first part of every path: shop/web/api
 
 # Each child depends on those listed before it. If the store crashes, workers and

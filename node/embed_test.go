@@ -17,8 +17,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -317,7 +317,7 @@ func (l *lab) runs(path string) (node string) {
 // apply gives the cluster a tree.
 func (l *lab) apply(text string) {
 	l.t.Helper()
-	tree, err := spec.Parse("t.yaml", []byte(text))
+	tree, err := oldspec.Parse("t.yaml", []byte(text))
 	if err != nil {
 		l.t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/internal/test/reach"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,7 +19,7 @@ func parse(t interface {
 	Fatalf(string, ...any)
 }, text string) tree.Spec {
 	t.Helper()
-	s, err := spec.Parse("tree.yaml", []byte(text))
+	s, err := oldspec.Parse("tree.yaml", []byte(text))
 	if err != nil {
 		t.Fatalf("%v", err)
 	}

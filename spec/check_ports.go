@@ -165,7 +165,7 @@ func (c *portChecker) checkHealthTargets(key string, check *node, d *draft) {
 			continue
 		}
 		host, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(p.value.text, "http://"), "https://"), "/")
-		if m := endsInVariable.FindStringSubmatch(host); m != nil && !c.expandsEnv(d) && !slices.Contains(d.program.Variables(), m[2]) {
+		if m := endsInVariable.FindStringSubmatch(host); m != nil && !d.expandsEnv() && !slices.Contains(d.program.Variables(), m[2]) {
 			if _, err := url.Parse("//" + host); err != nil || p.key.text != "http" {
 				c.addError(p.value, "add ports: {http: 8080}, or uses", "%s.%s: nothing sets $(%s)", key, p.key.text, truncateText(m[2]))
 			}

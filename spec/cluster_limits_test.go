@@ -46,7 +46,7 @@ func TestLimitsThatTheFileAloneDecides(t *testing.T) {
 }
 
 func TestPrecheckNamesTheChildThatDoesNotFit(t *testing.T) {
-	file := treeWithChildren(4100, "run: "+strings.Repeat("x", 1000))
+	file := treeWithChildren(4100, "on_exhausted: escalate, log: {max_age: 720h}, run: "+strings.Repeat("x", 1000))
 	children, _ := skimYAML(file)
 	fault := precheckClusterLimits(file, children, newClusterUsage(validateLimits))
 	if fault == nil || fault.Msg != tooLargeMessage || fault.Line < 3500 {

@@ -21,15 +21,15 @@ func parseAndRoundTrip(t *testing.T, file string) tree.Spec {
 	return s
 }
 
-func TestEdition2DefaultsOfTheRoot(t *testing.T) {
-	s := parseAndRoundTrip(t, "name: shop\nchildren: [{id: a, run: ./a}]\nedition: 2")
+func TestDefaultsOfTheRoot(t *testing.T) {
+	s := parseAndRoundTrip(t, "name: shop\nchildren: [{id: a, run: ./a}]")
 	want := tree.UpdatePolicy{Parallel: 1, MinReady: 10 * time.Second, Deadline: 5 * time.Minute, AutoRevert: true}
-	if s.Edition != 2 || s.RetryAfter != 30*time.Second || s.RetryMax != 5*time.Minute || !reflect.DeepEqual(s.Update, &want) {
+	if !s.HasServiceRules() || s.RetryAfter != 30*time.Second || s.RetryMax != 5*time.Minute || !reflect.DeepEqual(s.Update, &want) {
 		t.Errorf("got %+v with update %+v", s, s.Update)
 	}
 }
 
-func TestEdition2DefaultsOfAChild(t *testing.T) {
+func TestDefaultsOfAChild(t *testing.T) {
 	type result struct {
 		retried   bool
 		moveAfter int
@@ -66,7 +66,7 @@ func TestEdition2DefaultsOfAChild(t *testing.T) {
 		{"", "pool: {template: {run: ./a, files: b, volumes: v}}", result{retried: true}},
 		{"exclusive: true", "run: ./a, replicas: 2", result{true, 3, false}},
 	} {
-		child := parseAndRoundTrip(t, "edition: 2\nname: shop\n"+c.top+"\nchildren: [{id: a, "+c.child+"}]").Children[0]
+		child := parseAndRoundTrip(t, "name: shop\n"+c.top+"\nchildren: [{id: a, "+c.child+"}]").Children[0]
 		retried := reflect.DeepEqual(child.OnExhausted, &tree.Exhausted{RetryAfter: 30 * time.Second, RetryMax: 5 * time.Minute})
 		if got := (result{retried, child.MoveAfter, child.Rebalance}); got != c.want {
 			t.Errorf("%s {%s}: got %+v, want %+v", c.top, c.child, got, c.want)
@@ -74,7 +74,7 @@ func TestEdition2DefaultsOfAChild(t *testing.T) {
 	}
 }
 
-func TestUpdateInheritsOnlyTheOrderInEdition1(t *testing.T) {
+func TestUpdateInheritsAllKeysButHow(t *testing.T) {
 	const file = `
 name: shop
 update: {min_ready: 1s, canary: 1, order: stop_first, how: restart}
@@ -83,12 +83,8 @@ children:
     supervisor: {update: {deadline: 1m}}
     children: [{id: web, run: ./web, replicas: 3, update: {parallel: 2}}]
 `
-	for edition, want := range map[string]tree.UpdatePolicy{
-		"1": {Parallel: 2, MinReady: 10 * time.Second, Deadline: 5 * time.Minute, Order: tree.StopFirst},
-		"2": {Parallel: 2, MinReady: time.Second, Deadline: time.Minute, AutoRevert: true, Order: tree.StopFirst, Canary: 1},
-	} {
-		if got := *parseAndRoundTrip(t, "edition: "+edition+file).Children[0].Children[0].Update; got != want {
-			t.Errorf("edition %s: got %+v, want %+v", edition, got, want)
-		}
+	want := tree.UpdatePolicy{Parallel: 2, MinReady: time.Second, Deadline: time.Minute, AutoRevert: true, Order: tree.StopFirst, Canary: 1}
+	if got := *parseAndRoundTrip(t, file).Children[0].Children[0].Update; got != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

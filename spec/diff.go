@@ -111,7 +111,9 @@ func Diff(old, new *tree.Spec) []Change {
 		d.addWholeTree(newTreeDraft(*new), Add, Starts)
 	default:
 		a, b := newTreeDraft(HideRepositoryPasswords(*old)), newTreeDraft(HideRepositoryPasswords(*new))
-		if fields, _ := diffFields(treeTable.entries, a, b); len(fields) > 0 {
+		fields, _ := diffFields(treeTable.entries, a, b)
+		fields = append(diffRules(old, new), fields...)
+		if len(fields) > 0 {
 			d.addChange(new.Name, Changed, NoRestart, fields)
 		}
 		d.diffChildren(new.Name, a.children, b.children, inherited{a.spec.Exclusive, b.spec.Exclusive, b.spec.Update != nil})

@@ -14,7 +14,7 @@
 // enough for a key to be read, written, compared and documented. A key without an entry is refused.
 // Fault plans have a similar table.
 //
-// Some defaults depend on the edition of the file and on the place of a child in the tree (defaults.go).
+// Some defaults depend on the place of a child in the tree (defaults.go).
 //
 // # The file
 //

@@ -34,7 +34,7 @@ func checkTexts(t *testing.T, texts []string) {
 	for i, text := range texts {
 		env[strings.ReplaceAll(text, "=", "_")] = fmt.Sprint(i)
 	}
-	want := tree.Spec{Name: "t", Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(),
+	want := tree.Spec{Name: "t", Edition: tree.EditionServices, Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(),
 		Children: []tree.ChildSpec{{ID: "a", RestartType: tree.Permanent, Placement: tree.Placement{Mode: tree.SpreadOut},
 			Program: &tree.Program{Argv: texts, Env: env, StopSignal: "SIGTERM", Grace: tree.DefaultGrace}}}}
 	got, err := Parse("t.yaml", Format(want))

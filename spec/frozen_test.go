@@ -4,39 +4,67 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
+	"regexp"
 	"testing"
 
 	"github.com/selfware/selfware/internal/test/compat/frozen"
+	"github.com/selfware/selfware/tree"
 )
 
-// TestFilesOfReleases: a file still means what it meant to a release. Another default, or another
-// field in the result, would restart the children of everybody who applies the file again.
-func TestFilesOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkFilesOfRelease) }
+// releasedTree is a file, and the spec that a release has read from it.
+type releasedTree struct {
+	Name, File string
+	Spec       json.RawMessage
+}
 
-func checkFilesOfRelease(t *testing.T, release string) {
-	text, err := os.ReadFile("testdata/" + release + "/trees.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var trees []struct {
-		Name, File string
-		Spec       json.RawMessage
-	}
-	if err := json.Unmarshal(text, &trees); err != nil || len(trees) == 0 {
-		t.Fatalf("%d trees: %v", len(trees), err)
-	}
-	for _, tree := range trees {
-		s, err := Parse(tree.Name, []byte(tree.File))
+func forEachReleasedTree(t *testing.T, check func(t *testing.T, released releasedTree, stored tree.Spec)) {
+	frozen.ForEachRelease(t, func(t *testing.T, release string) {
+		text, err := os.ReadFile("testdata/" + release + "/trees.json")
 		if err != nil {
-			t.Errorf("a file that was valid is not any more: %v\n%s", err, tree.File)
-			continue
+			t.Fatal(err)
+		}
+		var trees []releasedTree
+		if err := json.Unmarshal(text, &trees); err != nil || len(trees) == 0 {
+			t.Fatalf("%d trees: %v", len(trees), err)
+		}
+		for _, released := range trees {
+			var stored tree.Spec
+			if err := json.Unmarshal(released.Spec, &stored); err != nil {
+				t.Fatal(err)
+			}
+			check(t, released, stored)
+		}
+	})
+}
+
+// TestFilesOfReleases checks that a file which had today's defaults still means the same. Another default, or another
+// field in the result, would restart the children of everybody who applies the file again. Other files must stay valid,
+// except as the changelog says.
+func TestFilesOfReleases(t *testing.T) {
+	listedErrors := regexp.MustCompile(`edition 1 is no longer supported|\$\(\w+\) (is not set|refers to itself)`)
+	forEachReleasedTree(t, func(t *testing.T, released releasedTree, stored tree.Spec) {
+		s, err := Parse(released.Name, []byte(released.File))
+		if err != nil && (stored.HasServiceRules() || !listedErrors.MatchString(err.Error())) {
+			t.Errorf("a file that was valid is not any more: %v\n%s", err, released.File)
+		}
+		if err != nil || !stored.HasServiceRules() {
+			return
 		}
 		got, err := json.Marshal(s)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Equal(got, tree.Spec) {
-			t.Errorf("%s\n%s\n%s read     %s\nthis build reads %s", tree.Name, tree.File, release, tree.Spec, got)
+		if !bytes.Equal(got, released.Spec) {
+			t.Errorf("%s\n%s\nthe release read %s\nthis build reads %s", released.Name, released.File, released.Spec, got)
 		}
-	}
+	})
+}
+
+func TestFormatKeepsTreesOfReleases(t *testing.T) {
+	forEachReleasedTree(t, func(t *testing.T, _ releasedTree, stored tree.Spec) {
+		stored.EachProgram(func(_ string, p *tree.Program) { p.Log = p.Log.WithMaxAge(logAgeOf(p)) }) // an empty Log is the same as none
+		if !stored.HasServiceRules() {
+			checkFormatKeepsBehavior(t, stored)
+		}
+	})
 }

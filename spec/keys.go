@@ -13,7 +13,6 @@ const defaultSignal = "SIGTERM"
 
 var treeTable = table[treeDraft]{name: "the tree", doc: "A supervision tree: the root supervisor, its name and its children.",
 	entries: []entry[treeDraft]{
-		editionEntry(),
 		bind(entry[treeDraft]{name: "name", required: true, field: "Spec.Name", examples: []any{"shop"},
 			doc: "Name of the tree, unique in the cluster. The path of every child begins with it. 1 to 64 letters, digits, '-', '_' and '.'."},
 			idKind(), "", func(t *treeDraft) *string { return &t.spec.Name }),

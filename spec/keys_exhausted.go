@@ -67,17 +67,16 @@ func treeExhaustedEntry() entry[treeDraft] {
 	}
 	// The key sets two fields of the spec, so read and reset are replaced below.
 	e := bind(entry[treeDraft]{name: "on_exhausted", field: "Spec.RetryAfter",
-		doc: "What happens when the root supervisor has reached its restart limit and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after). " +
-			"In edition 2 the default is `{retry_after: 30s, max: 5m}`.",
+		doc: "What happens when the root supervisor has reached its restart limit and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after).",
 		examples: []any{"stop", map[string]any{"retry_after": "5m"}}},
-		k, &tree.Exhausted{}, func(t *treeDraft) **tree.Exhausted { return new(retryOf(t)) })
+		k, new(defaultRetry()), func(t *treeDraft) **tree.Exhausted { return new(retryOf(t)) })
 	e.read = func(r *reader, n *node, t *treeDraft) {
 		if x, ok := k.read(r, n); ok {
 			t.spec.RetryAfter, t.spec.RetryMax = x.RetryAfter, x.RetryMax
 		}
 	}
-	e.reset = func(t *treeDraft) { t.spec.RetryAfter, t.spec.RetryMax = 0, 0 }
-	return e.withContextDefault(func(t *treeDraft) bool { return *retryOf(t) == defaultRetry(t.spec.Edition) })
+	e.reset = func(t *treeDraft) { t.spec.RetryAfter, t.spec.RetryMax = defaultRetryAfter, defaultRetryMax }
+	return e
 }
 
 func childExhaustedEntry() entry[draft] {
@@ -86,7 +85,7 @@ func childExhaustedEntry() entry[draft] {
 		doc: "What happens when this child has reached its restart limit or, if it is a supervisor, gives up: its own supervisor gives up too, or restarts it (`escalate`); " +
 			"it stays down, and its siblings keep running (`give_up`); or it starts again after a delay, with the siblings that the strategy names (retry_after). " +
 			"Such a retry does not count against the restart limit. With replicas, this applies to each instance separately. " +
-			"In edition 2 the default for instances, and for children under one_for_one, is `{retry_after: 30s, max: 5m}`."},
+			"The default for instances, and for children under one_for_one, is `{retry_after: 30s, max: 5m}`."},
 		k, nil, func(d *draft) **tree.Exhausted { return &d.spec.OnExhausted }).
 		withContextDefault(func(d *draft) bool { return k.write(d.spec.OnExhausted) == k.write(d.defaults.onExhausted) })
 }

@@ -23,7 +23,7 @@ func instanceEntries() []entry[draft] {
 			boolKind(), false, func(d *draft) *bool { return &d.spec.EachNode }),
 		bind(entry[draft]{name: "rebalance", workerOnly: true, field: "ChildSpec.Rebalance", examples: []any{false},
 			doc: "Spreads instances of `replicas` or a pool that share a node, one at a time, once another node that fits has been healthy for a minute. " +
-				"It is refused with `exclusive`, `volumes` and `move_after: never`. Without those, the default in edition 2 is true."},
+				"It is refused with `exclusive`, `volumes` and `move_after: never`. Without those, the default is true."},
 			boolKind(), false, func(d *draft) *bool { return &d.spec.Rebalance }).
 			withContextDefault(func(d *draft) bool { return d.spec.Rebalance == d.defaults.rebalance }),
 		childUpdateEntry(),

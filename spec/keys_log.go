@@ -50,7 +50,7 @@ var logTable = table[logDraft]{name: "log", doc: "Where the output of a program 
 	bind(entry[logDraft]{name: "keep", field: "Log.Keep", examples: []any{10}, doc: "Rotated files that the node keeps of each stream. The default is 3."},
 		omitZero(intKind(1, maxLogKeep)), 0, func(l *logDraft) *int { return &l.Keep }),
 	bind(entry[logDraft]{name: "max_age", field: "Log.MaxAge", examples: []any{"168h", "30d"},
-		doc: "The node deletes a file this long after its last line, such as `12h` or `30d`. The default is `never` in edition 1 and 720h (30 days) in edition 2. A change does not restart the program."},
+		doc: "The node deletes a file this long after its last line, such as `12h` or `30d`. The default is 720h (30 days). With `never`, files are deleted only for their size. A change does not restart the program."},
 		logAgeKind(), 0, func(l *logDraft) *time.Duration { return &l.MaxAge }),
 }}
 

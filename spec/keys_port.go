@@ -64,7 +64,7 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 		doc: "While an update or a rollback replaces the program, a new connection waits beyond `hold`, for up to 5m."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.HoldForUpdate }),
 	bind(entry[portDraft]{name: "drain", field: "Port.Drain", examples: []any{"30s"},
-		doc: "How long a planned stop waits for connections that are in use, before `before_stop` and the stop signal. The default is 5s in edition 2, and 100ms in edition 1. For requests to a `url` it is 30s."},
+		doc: "How long a planned stop waits for connections that are in use, before `before_stop` and the stop signal. The default is 5s. For requests to a `url` it is 30s."},
 		omitZero(durationKind(100*time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Drain }),
 	bind(entry[portDraft]{name: "ready", field: "Port.OnceListening", examples: []any{"listening"},
 		doc: "When connections pass. With `healthy` they wait for the health checks. With `listening` they pass as soon as the program listens, until it has been " +
@@ -116,7 +116,7 @@ func portsEntry() entry[draft] {
 func unhealthyWhenDrainedEntry() entry[treeDraft] {
 	return bind(entry[treeDraft]{name: "unhealthy_when_drained", field: "Spec.UnhealthyWhenDrained", examples: []any{true, false},
 		doc: "Makes the health route of each published port answer 503 on a node that is drained or shutting down, so that load balancers stop using the node. " +
-			"Connections through the node are still served. The default is `true` in edition 2, and `false` otherwise."},
+			"Connections through the node are still served. The default is true."},
 		optionalKind(boolKind()), nil, func(t *treeDraft) **bool { return &t.spec.UnhealthyWhenDrained })
 }
 

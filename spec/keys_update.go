@@ -12,7 +12,7 @@ import (
 const none = "none"
 
 const updateDoc = "Rolls out a new version of the tree file: workers whose program or placement has changed restart a few at a time, in start order, and not all at once. " +
-	"It applies to all workers below, except where a supervisor nearer to them has its own. `{}` takes the defaults; in edition 2, keys that are left out are inherited from the nearest `update` above. All other changes in the file take effect at once."
+	"It applies to all workers below, except where a supervisor nearer to them has its own. Keys that are left out are inherited from the nearest `update` above. All other changes in the file take effect at once."
 
 var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 	entries: []entry[tree.UpdatePolicy]{
@@ -29,11 +29,11 @@ var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 			durationKind(time.Millisecond, tree.MaxUpdateWait), tree.DefaultUpdateTime, func(p *tree.UpdatePolicy) *time.Duration { return &p.Deadline }),
 		bind(entry[tree.UpdatePolicy]{name: "auto_revert", field: "UpdatePolicy.AutoRevert", examples: []any{true},
 			doc: "If an updated worker fails, the whole tree is rolled back to the previous revision, again a few workers at a time. Otherwise the update halts " +
-				"until someone applies a file, or uses `selfware-node rollout resume TREE` or `selfware-node rollout revert TREE`. In edition 2 the default is true."},
-			boolKind(), false, func(p *tree.UpdatePolicy) *bool { return &p.AutoRevert }),
+				"until someone applies a file, or uses `selfware-node rollout resume TREE` or `selfware-node rollout revert TREE`."},
+			boolKind(), true, func(p *tree.UpdatePolicy) *bool { return &p.AutoRevert }),
 		bind(entry[tree.UpdatePolicy]{name: "order", field: "UpdatePolicy.Order", examples: []any{"start_first"},
 			doc: "How instances of `replicas` or a pool are replaced: `start_first` starts an extra instance that serves meanwhile, `stop_first` does not. The nearest `order` above counts. " +
-				"Without any, instances that have ports start first in edition 2 if they can, and all others stop first. `start_first` is refused with `exclusive`, `move_after: never`, " +
+				"Without any, instances that have ports start first if they can, and all others stop first. `start_first` is refused with `exclusive`, `move_after: never`, " +
 				"`volumes` that are not shared, `listen`, `each` and `each_node`. A single worker with its own `start_first` becomes `replicas: 1`, so its process has a path such as shop/web/1."},
 			omitZero(enumKind(tree.StartFirst, tree.StopFirst)), "", func(p *tree.UpdatePolicy) *tree.UpdateOrder { return &p.Order }),
 		bind(entry[tree.UpdatePolicy]{name: "canary", field: "UpdatePolicy.Canary", examples: []any{1},
@@ -98,20 +98,15 @@ func treeUpdateEntry() entry[treeDraft] {
 	}
 	e := bind(entry[treeDraft]{name: "update", field: "Spec.Update", examples: append(updateExamples(), none),
 		doc: "Rolls out a new version of the tree file: changed workers restart a few at a time. A supervisor or a child with instances may have its own `update`. " +
-			"With `none`, the other changed workers restart all at once. The default is `none` in edition 1 and `{}` in edition 2."},
+			"With `none`, the other changed workers restart all at once. The default is `{}`."},
 		k, nil, func(t *treeDraft) **tree.UpdatePolicy { return &t.spec.Update })
 	e.write = func(t *treeDraft) string {
-		if t.spec.Update == nil && t.spec.Edition == tree.EditionServices {
+		if t.spec.Update == nil {
 			return none
 		}
-		return formatUpdate(t.spec.Update, defaultUpdate(t.spec.Edition))
+		return formatUpdate(t.spec.Update, defaultUpdate())
 	}
-	e.isDefault = func(t *treeDraft) bool {
-		return e.write(t) == "" || t.spec.Edition == tree.EditionServices && e.write(t) == "{}"
-	}
-	e.unchanged = func(old, new *treeDraft) bool {
-		return e.isDefault(old) && e.isDefault(new) || old.spec.Update == nil && new.spec.Update == nil
-	}
+	e.isDefault = func(t *treeDraft) bool { return e.write(t) == "{}" }
 	return e
 }
 
@@ -152,6 +147,10 @@ func formatSupervisor(d *draft) string {
 func formatUpdate(p *tree.UpdatePolicy, defaults tree.UpdatePolicy) string {
 	if p == nil {
 		return ""
+	}
+	if p.MaxErrors == 0 && defaults.MaxErrors != 0 { // or the file would inherit the other limit
+		p = new(*p)
+		p.MaxErrors = tree.DefaultMaxErrors
 	}
 	var parts []string
 	for _, e := range updateTable.entries {

@@ -15,7 +15,6 @@ type reader struct {
 	childCount    int           // number of children read so far
 	depth         int           // depth of the list of children being read; 1 for the children of the root
 	stopped       bool          // a limit was reached, so nothing more is read
-	edition       int           // Spec.Edition of the file; it is set before the first key is read
 	usage         *clusterUsage // nil if the limits of a cluster are not checked
 	// key, owner and path describe the current position, for error messages. Examples are
 	// "probe.interval", `child "api"` and "shop/web/api".
@@ -82,9 +81,10 @@ type entry[T any] struct {
 	summarize func(*T) string
 }
 
-// withContextDefault returns e for a key whose default depends on the edition and on other keys. Diff leaves the
-// key out if it has its default on both sides, because it lists the key that changed the default.
+// withContextDefault returns e for a key whose default depends on other keys. Diff leaves the key out if it
+// has its default on both sides, because it lists the key that changed the default.
 func (e entry[T]) withContextDefault(isDefault func(*T) bool) entry[T] {
+	delete(e.schema, "default")
 	e.isDefault = isDefault
 	e.unchanged = func(old, new *T) bool { return isDefault(old) && isDefault(new) }
 	return e

@@ -10,8 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/test/reference"
 )
 
-const exampleFile = `edition: 2
-name: shop
+const exampleFile = `name: shop
 strategy: rest_for_one
 restart_policy: {max_restarts: 5, max_seconds: 60}
 children:
@@ -33,8 +32,7 @@ func TestReference(t *testing.T) {
 	if _, err := Parse("example.yaml", []byte(exampleFile)); err != nil {
 		t.Error(err)
 	}
-	p.Add("The file is YAML or JSON. A *duration* is a number with a unit, such as `500ms`, `10s`, `1m30s` or `2h`. " +
-		"Where the [editions](editions.md) differ, the default of edition 2 comes first.")
+	p.Add("The file is YAML or JSON. A *duration* is a number with a unit, such as `500ms`, `10s`, `1m30s` or `2h`.")
 	section(p, "## Tree", "The keys at the top of the file.", treeTable.entries)
 	p.Add("## Child\n\nAn item of `children`: a worker (`run`, `image` or `func`), a supervisor (`supervisor` and `children`), or a `pool` of workers.")
 	before := len(childTable().entries)
@@ -88,9 +86,9 @@ func TestReference(t *testing.T) {
 	inner(p, resourcesTable)
 	section(p, "## Plan of faults", "The file for `selfware-node simulate --faults` is a list of maps with these keys. "+
 		"Each has `at`, and exactly one of `node`, `crash`, `partition`, `leader`, `drain` and `apply`.", faultTable.entries)
-	for place := range editionDefaults {
+	for place := range lateDefaults {
 		if !p.listed[place] {
-			t.Errorf("editionDefaults has %v, but the page has no such key", place)
+			t.Errorf("lateDefaults has %v, but the page has no such key", place)
 		}
 	}
 	p.Check(t, "../docs/reference/tree-file.md")
@@ -132,11 +130,11 @@ func section[T any](p keyPage, title, text string, entries []entry[T]) {
 			doc = doc[:strings.Index(doc, ". ")+1]
 		}
 		place, usual := keyPlace{heading, e.name}, usualOf(e)
-		if defaults, differ := editionDefaults[place]; differ {
-			usual = defaults.cell()
+		if late, isLate := lateDefaults[place]; isLate {
+			usual = late.cell()
 		}
 		p.listed[place] = true
-		rows = append(rows, []string{"`" + e.name + "`", valueOf(e), usual, p.describe(heading, withoutEditionDefaults(doc))})
+		rows = append(rows, []string{"`" + e.name + "`", valueOf(e), usual, p.describe(heading, withoutLateDefaults(doc))})
 		if e.restarts {
 			restart = append(restart, "`"+e.name+"`")
 		} else {

@@ -10,6 +10,7 @@ import (
 func Schema() []byte {
 	root := treeTable.jsonSchema()
 	root["$schema"] = "https://json-schema.org/draft/2020-12/schema"
+	root["properties"].(map[string]any)[editionKey] = editionSchema()
 	root["title"] = "selfware tree"
 	child := childTable().jsonSchema()
 	child["oneOf"] = childSchemas()

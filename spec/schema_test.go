@@ -28,6 +28,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, exponentialTable)
 	collect(byKeys, retryTable)
 	byKeys["Spec.RetryMax"] = true // on_exhausted sets it too
+	byKeys["Spec.Edition"] = true // every file sets it
 	collect(byKeys, supervisorTable)
 	collect(byKeys, logTable)
 	collect(byKeys, portTable)
@@ -151,6 +152,9 @@ func TestSchemaText(t *testing.T) {
 }
 
 func (v validator) documented(t *testing.T, path string, p map[string]any) {
+	if p["deprecated"] == true {
+		return
+	}
 	if s, _ := p["description"].(string); len(s) < 10 {
 		t.Errorf("%s has no description", path)
 	}
@@ -207,7 +211,7 @@ func (v validator) check(s map[string]any, value any) string {
 	for word, arg := range s {
 		fault := ""
 		switch word {
-		case "$schema", "$defs", "title", "description", "examples", "default":
+		case "$schema", "$defs", "title", "description", "examples", "default", "deprecated":
 		case "$ref":
 			name := strings.TrimPrefix(arg.(string), "#/$defs/")
 			fault = v.check(v.root["$defs"].(map[string]any)[name].(map[string]any), value)
@@ -359,10 +363,11 @@ func TestDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := tree.Spec{Name: "t", Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(),
-		Children: []tree.ChildSpec{{ID: "a", RestartType: tree.Permanent,
+	want := tree.Spec{Name: "t", Edition: tree.EditionServices, Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(),
+		RetryAfter: defaultRetryAfter, RetryMax: defaultRetryMax, Update: new(defaultUpdate()),
+		Children: []tree.ChildSpec{{ID: "a", RestartType: tree.Permanent, OnExhausted: new(defaultRetry()),
 			Placement: tree.Placement{Mode: tree.SpreadOut},
-			Program: &tree.Program{Argv: []string{"./a"}, StopSignal: "SIGTERM", Grace: 10 * time.Second,
+			Program: &tree.Program{Argv: []string{"./a"}, StopSignal: "SIGTERM", Grace: 10 * time.Second, Log: &tree.Log{MaxAge: tree.DefaultLogAge},
 				Probe: &tree.Probe{TCP: "h:1", Interval: 250 * time.Millisecond, Timeout: time.Second, StartTimeout: time.Minute, SuccessThreshold: 1}}}}}
 	if !reflect.DeepEqual(s, want) {
 		t.Errorf("got %+v\nwant %+v", s, want)

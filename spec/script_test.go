@@ -16,7 +16,7 @@ import (
 //	                        makes \t, \r, \xff and so on bytes of the file.
 //	diff [why]              two files parted by a line ====, and their changes; why: also why
 //	                        children restart
-//	warn                    what a child that keeps failing takes down with it
+//	warn                    the warning about a valid file
 //	words                   a command on each line, and its words
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {

@@ -12,7 +12,7 @@ import (
 // If the node is shutting down, they all leave at once. The drain of an operator plans the moves (planned.go),
 // except for three kinds of workers. Only the leader knows when these may leave, and it then proposes an Evict:
 //
-//   - In edition 2, a worker leaves only if another node has room for it.
+//   - Under the service rules, a worker leaves only if another node has room for it.
 //   - A worker with volumes leaves when they have been copied (volumes.go).
 //   - An each_node instance stops after all other workers have left the node, since they may use it.
 //
@@ -59,7 +59,7 @@ func (t *Tree) waitsForEvict(n *node, force bool) bool {
 	if n.job != nil || n.parent == nil || n.life.isAtRest() {
 		return false
 	}
-	return n.home != "" || n.hasVolumes() || t.spec.Edition >= tree.EditionServices && !force
+	return n.home != "" || n.hasVolumes() || t.spec.HasServiceRules() && !force
 }
 
 // planDrain plans the moves of workers that leave a drained node. Jobs have their own rules.

@@ -38,7 +38,7 @@ func (t *Tree) startsFirst(n *node, p tree.UpdatePolicy) bool {
 	if n.parent.spec.Children[0].StartFirstConflict(n.parent.exclusive) != "" { // the newest spec
 		return false
 	}
-	return p.Order == tree.StartFirst || p.Order == "" && t.spec.Edition >= tree.EditionServices && len(n.spec.Program.Ports) > 0
+	return p.Order == tree.StartFirst || p.Order == "" && t.spec.HasServiceRules() && len(n.spec.Program.Ports) > 0
 }
 
 // extrasForSpec returns the entries of t.extras that still apply under a spec.

@@ -35,7 +35,7 @@ func (e *edit) needsTakeover(n *node) bool {
 		return true
 	}
 	mayMixPrograms := policy != nil || t.sameProgram(n.spec.Program, instance.spec.Program)
-	return t.spec.Edition >= tree.EditionServices && len(s.children) > 1 && mayMixPrograms
+	return t.spec.HasServiceRules() && len(s.children) > 1 && mayMixPrograms
 }
 
 // mayOverlapWithInstances reports whether the path of the outgoing worker n has instances that may run beside it.

@@ -27,7 +27,7 @@ type Action struct {
 	To        string `json:"to,omitempty" maxLength:"256" doc:"For move: the node"`
 	Group     bool   `json:"group,omitempty" doc:"For restart and move: with the siblings that a crash would restart"`
 	Rolling   bool   `json:"rolling,omitempty" doc:"For restart: the workers take turns"`
-	AtOnce    bool   `json:"at_once,omitempty" doc:"For restart: all workers stop together, even in edition 2"`
+	AtOnce    bool   `json:"at_once,omitempty" doc:"For restart: all workers stop together, even instances"`
 	Force     bool   `json:"force,omitempty" doc:"For drain: also stop the children that fit on no other node"`
 	Size      int    `json:"size,omitempty" minimum:"0" maximum:"100000" doc:"For scale"`
 	Version   int    `json:"version,omitempty" minimum:"1" doc:"For rollout-revert"`

@@ -13,8 +13,8 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -162,7 +162,7 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 	case "use-tokens":
 		return fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: strings.Fields(rest)}}
 	case "apply", "apply-compose":
-		s, err := spec.Parse("tree.yaml", []byte(rest))
+		s, err := oldspec.Parse("tree.yaml", []byte(rest))
 		w.must(err)
 		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &s, Compose: verb == "apply-compose"}
 	case "crash", "oom", "exit", "stopped":

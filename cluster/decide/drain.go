@@ -106,7 +106,7 @@ func evictableOn(v fsm.View, node string) (workers []tree.Request, eachNode []tr
 
 // staysWithoutRoom reports whether a worker keeps running on a drained node if no other node can take it.
 func staysWithoutRoom(v fsm.View, path string) bool {
-	return v.Tree(tree.TreeName(path)).Spec().Edition >= tree.EditionServices
+	return v.Tree(tree.TreeName(path)).Spec().HasServiceRules()
 }
 
 // expectedRequests returns the requests that will take room soon: those of runs that wait for a node, and those of

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file orders the moves of a drain in edition 2, so that no child stops while a child that it needs is moving.
+// This file orders the moves of a drain, so that no child stops while a child that it needs is moving.
 //
 // A child needs the children in its uses, the children that start before it, and all that those need. A needed child
 // moves first. Its clients keep running meanwhile, and the relay holds their connections. Children that need each other
@@ -97,7 +97,7 @@ func waitsForDrainOrder(v fsm.View, now time.Duration, t fsm.Transfer) bool {
 
 // mustWait reports whether a worker must stay on its drained node for now.
 func (o *drainOrder) mustWait(worker string) bool {
-	if !o.isOnDrainedNode(worker) || o.v.Tree(tree.TreeName(worker)).Spec().Edition < tree.EditionServices {
+	if !o.isOnDrainedNode(worker) || !o.v.Tree(tree.TreeName(worker)).Spec().HasServiceRules() {
 		return false
 	}
 	child := o.childOf(worker)

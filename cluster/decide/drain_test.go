@@ -8,8 +8,8 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/internal/test/statetest"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -41,7 +41,7 @@ func (c *testCluster) applyFile(text string) {
 
 func (c *testCluster) applyCommand(text string) fsm.Command {
 	c.T.Helper()
-	parsed, err := spec.Parse("tree.yaml", []byte(text))
+	parsed, err := oldspec.Parse("tree.yaml", []byte(text))
 	if err != nil {
 		c.T.Fatal(err)
 	}

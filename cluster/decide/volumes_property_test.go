@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/internal/test/seed"
 	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -79,7 +79,7 @@ func TestVolumesUnderRandomSteps(t *testing.T) {
 }
 
 func (w *volumeWorld) applyRevision(i int) {
-	parsed, err := spec.Parse("tree.yaml", []byte(w.header+"children: ["+w.revisions[i]+"]\n"))
+	parsed, err := oldspec.Parse("tree.yaml", []byte(w.header+"children: ["+w.revisions[i]+"]\n"))
 	if err != nil {
 		w.T.Fatal(err)
 	}

@@ -18,7 +18,7 @@ func moveCommand() *cli.Command {
 	return &cli.Command{
 		Name: "move", Usage: "move a child, or all children of a supervisor, to another node", ArgsUsage: "PATH",
 		Description: "   The child is stopped and then started on the other node. The command waits until it is ready there.\n" +
-			"   In edition 2, the instances of a child take turns.\n\n" +
+			"   The instances of a child take turns.\n\n" +
 			"   Volumes are copied while the child still runs, and it stops only for the last pass. To cancel such a\n" +
 			"   move, run the command again with --to and the node where the volumes are. Other files that the program\n" +
 			"   has written stay on the old node. Children that share volumes move together.",

@@ -21,8 +21,8 @@ import (
 
 func restartCommand() *cli.Command {
 	restart := verbCommand("restart", "stop children and start them again",
-		&cli.BoolFlag{Name: "rolling", Usage: "restart the children in turns, by their update policy; in edition 2 this is the default for instances", DisableDefaultText: true},
-		&cli.BoolFlag{Name: "all-at-once", Usage: "stop all children together, even in edition 2", DisableDefaultText: true},
+		&cli.BoolFlag{Name: "rolling", Usage: "restart the children in turns, by their update policy; this is the default for instances", DisableDefaultText: true},
+		&cli.BoolFlag{Name: "all-at-once", Usage: "stop all children together, even instances", DisableDefaultText: true},
 		&cli.BoolFlag{Name: "wait", Usage: "wait until all children are ready again, and fail if one of them fails", DisableDefaultText: true},
 		&cli.DurationFlag{Name: "timeout", Value: turnsTimeout, Usage: "with --wait, fail after this `DURATION`"},
 		groupFlag(),

@@ -204,12 +204,11 @@ func (b block) checkTreeFile(t *testing.T) {
 	}
 }
 
-// parseTreeFile parses the block as a tree file. A bare list of children is first wrapped in a tree
-// of edition 2.
+// parseTreeFile parses the block as a tree file. A bare list of children is first wrapped in a tree.
 func (b block) parseTreeFile() error {
 	text := b.text
 	if strings.HasPrefix(strings.TrimSpace(text), "-") {
-		text = "edition: 2\nname: some\nchildren:\n" + text
+		text = "name: some\nchildren:\n" + text
 	}
 	_, err := spec.Parse(b.String(), []byte(text))
 	return err

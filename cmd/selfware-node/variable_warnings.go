@@ -12,22 +12,15 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// variableWarnings returns a warning for each child that passes a secret as an argument, and for each
-// child of edition 1 in which $(NAME) names a variable of env, which is not expanded there.
+// variableWarnings returns a warning for each child that passes a secret as an argument.
 func variableWarnings(t tree.Spec) (warnings []string) {
 	for child, p := range programsOf(t) {
-		if p.ExpandEnv {
-			names := expand.Program(p, expand.PortsOf(p)).SecretArguments
-			if len(names) > 0 {
-				warnings = append(warnings, fmt.Sprintf("warning: %s: a secret is passed as an argument in %s, where every user of the machine can see it with `ps`. "+
-					"Let the program read the variable, or a file from `secrets`.", child, formatReferences(names)))
-			}
+		if !p.ExpandEnv {
 			continue
 		}
-		names := unexpandedEnvNames(p)
-		if len(names) > 0 && t.Edition < tree.EditionServices {
-			warnings = append(warnings, fmt.Sprintf("warning: %s: variables of `env` are not expanded in edition 1, so the program gets the literal text %s. "+
-				"Add `edition: 2` to the file, or `expand: env` to the child.", child, formatReferences(names)))
+		if names := expand.Program(p, expand.PortsOf(p)).SecretArguments; len(names) > 0 {
+			warnings = append(warnings, fmt.Sprintf("warning: %s: a secret is passed as an argument in %s, where every user of the machine can see it with `ps`. "+
+				"Let the program read the variable, or a file from `secrets`.", child, formatReferences(names)))
 		}
 	}
 	return warnings
@@ -45,20 +38,6 @@ func reservedVariableWarnings(t tree.Spec) (warnings []string) {
 	return warnings
 }
 
-// unexpandedEnvNames returns the variables of env that p refers to as $(NAME).
-func unexpandedEnvNames(p *tree.Program) (names []string) {
-	expand.Rewrite(*p, func(_ string, _ expand.Place, text string) string {
-		for _, name := range expand.Names(text) {
-			if isInEnv(p, name) {
-				names = append(names, name)
-			}
-		}
-		return text
-	})
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
 func formatReferences(names []string) string { return "$(" + strings.Join(names, "), $(") + ")" }
 
 // expandingPrograms are shells, and other programs that give $NAME in an argument a meaning of their own.
@@ -68,14 +47,13 @@ var expandingPrograms = strings.Fields("sh bash dash ash zsh ksh mksh fish csh t
 // ${NAME} where only $(NAME) is expanded.
 func shellVariableWarnings(t tree.Spec) (warnings []string) {
 	for child, p := range programsOf(t) {
-		expandsEnv := p.ExpandEnv || t.Edition >= tree.EditionServices
-		names := shellVariablesWithoutShell(p, expandsEnv)
+		names := shellVariablesWithoutShell(p)
 		if len(names) > 0 {
 			warnings = append(warnings, fmt.Sprintf("warning: %s: no shell runs the command, so $%s and ${%[2]s} are not expanded. Write %s instead.",
 				child, names[0], formatReferences(names)))
 		}
 		for _, key := range slices.Sorted(maps.Keys(p.Env)) {
-			if name, replacement := findShellVariableInEnv(p, key, expandsEnv); name != "" {
+			if name, replacement := findShellVariableInEnv(p, key); name != "" {
 				warnings = append(warnings, fmt.Sprintf("warning: %s: $%s and ${%[2]s} are not expanded in env.%s. Write %s instead.",
 					child, name, show.Clean(key), replacement))
 			}
@@ -89,13 +67,13 @@ var commonVariables = strings.Fields("PATH HOME LANG TZ USER PWD")
 
 // findShellVariableInEnv returns the first variable that the value of key writes as $NAME or ${NAME}, and what to write
 // instead. It ignores unknown names, which may be part of a password.
-func findShellVariableInEnv(p *tree.Program, key string, expandsEnv bool) (name, replacement string) {
+func findShellVariableInEnv(p *tree.Program, key string) (name, replacement string) {
 	for _, name := range listShellVariables(p.Env[key]) {
 		switch {
 		case name == key:
 			return name, "the whole value"
 		case p.Container != nil: // many images expand their variables themselves
-		case isExpandable(p, name, expandsEnv):
+		case isExpandable(p, name):
 			return name, "$(" + name + ")"
 		case isInEnv(p, name), slices.Contains(commonVariables, name), slices.Contains(p.EnvInherit, name):
 			return name, "the whole value"
@@ -115,8 +93,8 @@ func listShellVariables(text string) (names []string) {
 }
 
 // isExpandable reports whether $(name) would be expanded in p.
-func isExpandable(p *tree.Program, name string, expandsEnv bool) bool {
-	return slices.Contains(p.Variables(), name) || expandsEnv && isInEnv(p, name)
+func isExpandable(p *tree.Program, name string) bool {
+	return slices.Contains(p.Variables(), name) || isInEnv(p, name)
 }
 
 func isInEnv(p *tree.Program, name string) bool {
@@ -126,7 +104,7 @@ func isInEnv(p *tree.Program, name string) bool {
 
 // shellVariablesWithoutShell returns the variables that $(NAME) would expand, and that a command of p
 // writes as $NAME or ${NAME} although it starts no shell.
-func shellVariablesWithoutShell(p *tree.Program, expandsEnv bool) (names []string) {
+func shellVariablesWithoutShell(p *tree.Program) (names []string) {
 	inShell := false
 	joined := *p // an entry point that is a shell also covers the words of run
 	joined.Argv, joined.Container = p.Command(), nil
@@ -136,7 +114,7 @@ func shellVariablesWithoutShell(p *tree.Program, expandsEnv bool) (names []strin
 			return text
 		}
 		for _, name := range listShellVariables(text) {
-			if isExpandable(p, name, expandsEnv) {
+			if isExpandable(p, name) {
 				names = append(names, name)
 			}
 		}

@@ -11,11 +11,10 @@ import (
 )
 
 func TestVariableWarnings(t *testing.T) {
-	for _, c := range []struct{ edition, argument, want string }{
-		{"1", "$(A)", "the literal text $(A)"}, {"1", "$(KEY)", "the literal text $(KEY)"}, {"1", "$(date)", ""},
-		{"2", "$(A)", ""}, {"2", "$(KEY)", "a secret is passed as an argument in $(KEY)"},
+	for _, c := range []struct{ argument, want string }{
+		{"$(A)", ""}, {"$(KEY)", "a secret is passed as an argument in $(KEY)"},
 	} {
-		s, err := spec.Parse("", []byte("edition: "+c.edition+"\nname: t\nchildren: [{id: a, run: 'app "+c.argument+"', env: {A: a, KEY: {secret: t/key}}}]"))
+		s, err := spec.Parse("", []byte("name: t\nchildren: [{id: a, run: 'app "+c.argument+"', env: {A: a, KEY: {secret: t/key}}}]"))
 		got := strings.Join(variableWarnings(s), "\n")
 		if err != nil || !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: %q, %v", c, got, err)
@@ -23,7 +22,7 @@ func TestVariableWarnings(t *testing.T) {
 	}
 }
 
-const editionPrograms = `name: mill
+const programsWithVariables = `name: mill
 children:
   - {id: same, run: sleep 1000}
   - id: show
@@ -31,9 +30,10 @@ children:
     run: [sh, -c, 'echo $0 $URL $FILE', $(KEY)]
     env: {KEY: {secret: mill/key}, URL: "u:$(KEY)@$(HOST)", HOST: h}
     env_file: ENVFILE
+    env_format: compose
 `
 
-func TestEditionChangesRealPrograms(t *testing.T) {
+func TestDefaultsChangeRealPrograms(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, nil)
 	envFile := filepath.Join(t.TempDir(), "env")
@@ -43,9 +43,9 @@ func TestEditionChangesRealPrograms(t *testing.T) {
 	if r := runBinary(t, l.dir, "pw", "secret", "set", "mill/key", "--data", l.data); r.code != 0 {
 		t.Fatalf("secret set: %+v", r)
 	}
-	text := strings.ReplaceAll(editionPrograms, "ENVFILE", envFile)
-	l.Submit(text, "--wait")
-	l.Submit("edition: 2\n" + text)
+	text := strings.ReplaceAll(programsWithVariables, "ENVFILE", envFile)
+	l.Submit(strings.Replace(text, "sleep 1000", "sleep 1000, log: {max_age: never}", 1), "--wait")
+	l.Submit(text, "--yes")
 	if out := l.run(t, "run-job mill/show"); !strings.Contains(out, "pw u:pw@h h\n") {
 		t.Errorf("the job prints %q", out)
 	}
@@ -59,18 +59,18 @@ func TestEditionChangesRealPrograms(t *testing.T) {
 }
 
 func TestShellVariableWarnings(t *testing.T) {
-	for _, c := range []struct{ edition, keys, want string }{
-		{"2", "run: 'app --bind :$PORT'", "Write $(PORT) instead"},
-		{"1", "run: 'app --bind :${PORT} $A'", "Write $(PORT) instead"},
-		{"2", "run: 'app $A'", "Write $(A) instead"},
-		{"2", "run: [sh, -c, app], readiness: {exec: [curl, 'localhost:$PORT']}", "Write $(PORT) instead"},
-		{"2", "run: 'app $(PORT) $PORTAL $HOME $'", ""},
-		{"2", "run: [env, /bin/bash, -c, 'app $PORT']", ""},
-		{"2", "image: app, entrypoint: [sh, -c], run: ['app $PORT']", ""},
-		{"2", "image: app, entrypoint: app $PORT", "Write $(PORT) instead"},
-		{"1", "run: ./app $FILES, files: ./build", "Write $(FILES) instead"},
+	for _, c := range []struct{ keys, want string }{
+		{"run: 'app --bind :$PORT'", "Write $(PORT) instead"},
+		{"run: 'app --bind :${PORT} $HOME'", "Write $(PORT) instead"},
+		{"run: 'app $A'", "Write $(A) instead"},
+		{"run: [sh, -c, app], readiness: {exec: [curl, 'localhost:$PORT']}", "Write $(PORT) instead"},
+		{"run: 'app $(PORT) $PORTAL $HOME $'", ""},
+		{"run: [env, /bin/bash, -c, 'app $PORT']", ""},
+		{"image: app, entrypoint: [sh, -c], run: ['app $PORT']", ""},
+		{"image: app, entrypoint: app $PORT", "Write $(PORT) instead"},
+		{"run: ./app $FILES, files: ./build", "Write $(FILES) instead"},
 	} {
-		s, err := spec.Parse("", []byte("edition: "+c.edition+"\nname: t\nchildren: [{id: a, ports: {http: 80}, env: {A: a}, "+c.keys+"}]"))
+		s, err := spec.Parse("", []byte("name: t\nchildren: [{id: a, ports: {http: 80}, env: {A: a}, "+c.keys+"}]"))
 		got := strings.Join(shellVariableWarnings(s), "\n")
 		if err != nil || !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: %q, %v", c, got, err)
@@ -79,18 +79,17 @@ func TestShellVariableWarnings(t *testing.T) {
 }
 
 func TestShellVariablesInEnv(t *testing.T) {
-	for _, c := range []struct{ edition, keys, want string }{
-		{"2", "env: {PATH: '/private:$PATH:$PATH'}", "$PATH and ${PATH} are not expanded in env.PATH. Write the whole value instead."},
-		{"1", "env: {A: '${HOME}/private'}", "Write the whole value instead."},
-		{"2", "env: {A: $B}, env_inherit: B", "Write the whole value instead."},
-		{"1", "env: {A: $B, B: private}", "Write the whole value instead."},
-		{"2", "env: {A: $B, B: {encrypt: private}}", "Write $(B) instead."},
-		{"1", "env: {A: ':$PORT'}", "Write $(PORT) instead."},
-		{"2", "env: {A: '$2y$private$ $(PORT)', B: {encrypt: $HOME}}", ""},
-		{"2", "image: app, env: {PATH: '/private:$PATH'}", "Write the whole value instead."},
-		{"2", "image: app, env: {TEMPLATE: '${HOME} $PORT'}", ""},
+	for _, c := range []struct{ keys, want string }{
+		{"env: {PATH: '/private:$PATH:$PATH'}", "$PATH and ${PATH} are not expanded in env.PATH. Write the whole value instead."},
+		{"env: {A: '${HOME}/private'}", "Write the whole value instead."},
+		{"env: {A: $B}, env_inherit: B", "Write the whole value instead."},
+		{"env: {A: $B, B: {encrypt: private}}", "Write $(B) instead."},
+		{"env: {A: ':$PORT'}", "Write $(PORT) instead."},
+		{"env: {A: '$2y$private$ $(PORT)', B: {encrypt: $HOME}}", ""},
+		{"image: app, env: {PATH: '/private:$PATH'}", "Write the whole value instead."},
+		{"image: app, env: {TEMPLATE: '${HOME} $PORT'}", ""},
 	} {
-		s, err := spec.Parse("", []byte("edition: "+c.edition+"\nname: t\nchildren: [{id: a, run: app, ports: {http: 80}, "+c.keys+"}]"))
+		s, err := spec.Parse("", []byte("name: t\nchildren: [{id: a, run: app, ports: {http: 80}, "+c.keys+"}]"))
 		warnings := shellVariableWarnings(s)
 		got := strings.Join(warnings, "\n")
 		if err != nil || len(warnings) > 1 || !strings.HasSuffix(got, c.want) || c.want == "" && got != "" || strings.Contains(got, "private") {

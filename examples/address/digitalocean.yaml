@@ -4,7 +4,6 @@
 #   selfware-node secret set address/token < token.txt
 #
 # This example has run only against a mock of the provider's API. See docs/guides/https.md.
-edition: 2
 name: address
 children:
   - id: claim

@@ -2,7 +2,6 @@
 # keeps the last backups. See docs/guides/backup.md.
 #
 # The job has no `user`: as root, it may use the socket of its node without a credential.
-edition: 2
 name: backup
 children:
   - id: cluster

@@ -3,7 +3,6 @@
 # replaces one member at a time, and stops each member before it starts the new one.
 #
 #   etcdctl --endpoints 127.0.0.1:2379 put colour green    # on any node
-edition: 2
 name: replicated
 children:
   - id: etcd

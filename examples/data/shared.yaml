@@ -9,7 +9,6 @@
 # `exclusive` prevents a second process from using the files, unless a machine is frozen
 # for longer than its lease. To cover that case, the storage must lock out an
 # unreachable machine.
-edition: 2
 name: shared
 exclusive: true
 children:

@@ -3,7 +3,6 @@
 # nodes can still connect to it.
 #
 # To move it, copy its files first, then run `selfware-node move stays/redis --to NODE`.
-edition: 2
 name: stays
 children:
   - id: redis

@@ -18,7 +18,6 @@ import (
 
 // treeFile has one exclusive child: at most one run of it exists at any time.
 const treeFile = `
-edition: 2
 name: post
 children:
   - {id: mail, func: mailer, exclusive: true, probe: {notify: true}, env: {QUEUE: letters}}

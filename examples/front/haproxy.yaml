@@ -1,7 +1,6 @@
 # HAProxy in front of the shop (../shop.yaml), on port 80 of every node. With
 # `proxy: true`, it receives each client's address through the PROXY protocol.
 # The shop's url uses port 80 too, so first run: selfware-node urls set --ports 7080,7443
-edition: 2
 name: haproxy
 children:
   - id: proxy

@@ -4,7 +4,6 @@
 #
 # The nodes must be on one network segment. Run them with `--bind 0.0.0.0 --advertise IP`,
 # so that published ports also answer at this address. This example does not work with `dev`.
-edition: 2
 name: keepalived
 children:
   - id: vrrp

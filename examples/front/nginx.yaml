@@ -2,7 +2,6 @@
 # nginx cannot read its port from a variable, so `listen` names the fixed port that it
 # uses. With `proxy: true`, it receives each client's address through the PROXY protocol.
 # The shop's url uses port 80 too, so first run: selfware-node urls set --ports 7080,7443
-edition: 2
 name: nginx
 children:
   - id: proxy

@@ -6,7 +6,6 @@
 #   selfware-node run-job db/dump                  # makes a dump now
 #   selfware-node run-job db/dump -- list
 #   selfware-node run-job db/dump -- restore NAME  # stop the database's clients first
-edition: 2
 name: db
 children:
   - id: mariadb

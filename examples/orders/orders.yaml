@@ -1,4 +1,4 @@
-# A complete application that relies on the defaults of edition 2: it has no restart,
+# A complete application that relies on the defaults: it has no restart,
 # update or placement policy. `make test-app` runs it through updates and failures.
 #
 # To try it, install nginx, gunicorn, redis-server and python3-redis on each node.
@@ -11,7 +11,6 @@
 # To deploy a new version, change the code in app/ and apply this file again.
 #
 # A load balancer should check /v1/ports/orders/nginx/health on port 7402 of each node.
-edition: 2
 name: orders
 children:
   - id: redis

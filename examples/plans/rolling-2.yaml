@@ -1,5 +1,4 @@
 # Version 2 of examples/rolling.yaml. The fault plan rolling.yaml in this folder applies it.
-edition: 2
 name: rolling
 update: {min_ready: 3s} # how long each new instance must stay up (default: 10s)
 restart_policy: {max_restarts: 10, max_seconds: 60, backoff: {fixed: 200ms}}

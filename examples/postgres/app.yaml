@@ -3,7 +3,6 @@
 #
 #   selfware-node secret set app/db      # the same password as db/password
 #   selfware-node apply examples/postgres/app.yaml --wait
-edition: 2
 name: app
 update: {deadline: 15m} # includes the time of the migration
 children:

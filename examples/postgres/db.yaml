@@ -3,7 +3,6 @@
 #
 #   selfware-node secret set db/password
 #   selfware-node apply examples/postgres/db.yaml --wait
-edition: 2
 name: db
 children:
   - id: postgres

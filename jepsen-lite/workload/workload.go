@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/witness"
 )
@@ -323,5 +324,5 @@ func (t Tree) File(program, socket string) string {
 			text += fmt.Sprintf("    ports: {register: {at: %q}}\n", registerAddress)
 		}
 	}
-	return text
+	return oldspec.File(text) // the checkers know OTP's rules
 }

@@ -13,9 +13,9 @@ import (
 
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/node"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -29,7 +29,7 @@ children:
 
 func parse(t *testing.T, text string) tree.Spec {
 	t.Helper()
-	s, err := spec.Parse("tree.yaml", []byte(text))
+	s, err := oldspec.Parse("tree.yaml", []byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/simulate"
-	"github.com/selfware/selfware/spec"
 )
 
 const works = `
@@ -22,7 +22,7 @@ children:
 
 // TestSignificantSchedules: policy explain says what a significant child means.
 func TestSignificantSchedules(t *testing.T) {
-	tree, err := spec.Parse("tree.yaml", []byte(works))
+	tree, err := oldspec.Parse("tree.yaml", []byte(works))
 	if err != nil {
 		t.Fatal(err)
 	}

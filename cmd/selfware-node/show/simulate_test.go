@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cmd/selfware-node/replay"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -41,7 +42,7 @@ const wentWrong = `
 
 func playedTree(t *testing.T) tree.Spec {
 	t.Helper()
-	tree, err := spec.Parse("tree.yaml", []byte(played))
+	tree, err := oldspec.Parse("tree.yaml", []byte(played))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +118,7 @@ func TestReplayShown(t *testing.T) {
 
 // TestScheduleShowsExitRules: the exit rules are listed below the schedule.
 func TestScheduleShowsExitRules(t *testing.T) {
-	tree, err := spec.Parse("tree.yaml", []byte("name: shop\nchildren: [{id: api, run: api, finish_on: [0, 3, TERM], never_restart_on: 2, move_on: [ABRT, 75], escalate_on: SEGV}]"))
+	tree, err := oldspec.Parse("tree.yaml", []byte("name: shop\nchildren: [{id: api, run: api, finish_on: [0, 3, TERM], never_restart_on: 2, move_on: [ABRT, 75], escalate_on: SEGV}]"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ type Code string
 const (
 	Refusal       Code = "refusal"        // the apply will be refused
 	Encrypted     Code = "encrypted"      // the caller may not compare encrypted values
-	Edition       Code = "edition"        // the edition changes
+	Defaults      Code = "edition"        // the tree gets today's defaults
 	Change        Code = "change"         // why a change has its effect
 	Scale         Code = "scale"          // a size that an operator has set
 	Labels        Code = "labels"         // a child must leave a node that lacks its labels

@@ -27,15 +27,7 @@ func (c Comparison) HasVolume(name string) bool {
 
 // Compare returns what Next takes away from Running, or opens. The list is empty for an everyday deploy.
 func Compare(c Comparison, advice Advisor) List {
-	l := comparer{Comparison: c, advice: advice, isAmbiguous: make(map[string]bool)}
-	for _, t := range []tree.Spec{c.Running, c.Next} {
-		isSeen := make(map[string]bool)
-		eachWorker(t.Name, t.Children, func(_ string, w *tree.ChildSpec) {
-			l.isAmbiguous[w.ID] = l.isAmbiguous[w.ID] || isSeen[w.ID]
-			isSeen[w.ID] = true
-		})
-	}
-	l.before, l.after = l.indexWorkers(c.Running), l.indexWorkers(c.Next)
+	l := newComparer(c, advice)
 	names := slices.Sorted(maps.Keys(l.before))
 	for _, name := range names {
 		if l.after[name] == nil {
@@ -55,6 +47,8 @@ func Compare(c Comparison, advice Advisor) List {
 		l.addHiddenData(name)
 		l.addSplitVolumes(name)
 	}
+	l.addExpiringLogs()
+	l.addNewRetries()
 	return l.risks
 }
 
@@ -67,6 +61,19 @@ type comparer struct {
 	// before and after have the workers of Running and Next, by the result of nameWorker.
 	before, after map[string]*tree.ChildSpec
 	risks         List
+}
+
+func newComparer(c Comparison, advice Advisor) *comparer {
+	l := &comparer{Comparison: c, advice: advice, isAmbiguous: make(map[string]bool)}
+	for _, t := range []tree.Spec{c.Running, c.Next} {
+		isSeen := make(map[string]bool)
+		eachWorker(t.Name, t.Children, func(_ string, w *tree.ChildSpec) {
+			l.isAmbiguous[w.ID] = l.isAmbiguous[w.ID] || isSeen[w.ID]
+			isSeen[w.ID] = true
+		})
+	}
+	l.before, l.after = l.indexWorkers(c.Running), l.indexWorkers(c.Next)
+	return l
 }
 
 // nameWorker returns the id of the worker at a path, so that it stays the same worker under another supervisor. If the id is

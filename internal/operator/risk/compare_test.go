@@ -10,7 +10,7 @@ import (
 
 func parseChildren(t *testing.T, children string) tree.Spec {
 	t.Helper()
-	parsed, err := spec.Parse("shop.yaml", []byte("edition: 2\nname: shop\nchildren: ["+children+"]"))
+	parsed, err := spec.Parse("shop.yaml", []byte("name: shop\nchildren: ["+children+"]"))
 	if err != nil {
 		t.Fatalf("%s: %v", children, err)
 	}

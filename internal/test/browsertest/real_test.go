@@ -57,8 +57,8 @@ func TestRealNodes(t *testing.T) {
 	ann := newTab(t, laptop).open(home)
 	ann.shows("main", "There is no tree yet")
 
-	write(t, file, fmt.Sprintf("name: pay\nrestart_policy: {max_restarts: 2, max_seconds: 600}\n"+
-		"children: [{id: worker, min_uptime: 3s, nodes: [n3], run: [sh, -c, 'cat %s && exec sleep 1000']}]", conf))
+	write(t, file, fmt.Sprintf("name: pay\non_exhausted: stop\nrestart_policy: {max_restarts: 2, max_seconds: 600}\n"+
+		"children: [{id: worker, on_exhausted: escalate, min_uptime: 3s, nodes: [n3], run: [sh, -c, 'cat %s && exec sleep 1000']}]", conf))
 	c.CLI("--data", n1.Dir, "apply", file)
 	ann.shows("h2", "pay has stopped")
 	ann.shows("samp", "No such file")

@@ -18,6 +18,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -75,7 +76,7 @@ func (n *node) cli(args ...string) string {
 // apply applies the tree t with these children.
 func (n *node) apply(children ...string) {
 	n.Helper()
-	request, err := http.NewRequest(http.MethodPut, apiURL+"/trees/t", strings.NewReader("name: t\nchildren:\n- "+strings.Join(children, "\n- ")))
+	request, err := http.NewRequest(http.MethodPut, apiURL+"/trees/t", strings.NewReader(oldspec.File("name: t\nchildren:\n- "+strings.Join(children, "\n- "))))
 	n.must(err)
 	request.Header.Set("Content-Type", "application/yaml")
 	answer, err := (&lab.Node{Dir: n.data}).AdminClient().Do(request) // to start a command takes long here

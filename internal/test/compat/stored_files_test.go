@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -15,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/spec"
 )
 
 // storedPrefix begins the addresses of the nodes in the stored data, and of their ports.
@@ -139,12 +142,17 @@ func (s stored) checkPrivateCA(port, host, page string) {
 	}
 }
 
-// checkPlanIsEmpty checks that a file which the release has applied would change nothing if it were applied again.
+// checkPlanIsEmpty checks that a file which the release has applied would change nothing if it were applied again. If the
+// tree has the earlier defaults, it checks that the file would restart nothing.
 func (s stored) checkPlanIsEmpty(file string) {
 	s.T.Helper()
 	var plan apitype.Plan
 	out := s.command("plan", s.file(file), "--json")
-	if err := json.Unmarshal([]byte(out), &plan); err != nil || plan.New || len(plan.Changes) > 0 {
+	err := json.Unmarshal([]byte(out), &plan)
+	if strings.Contains(out, `"earlier"`) {
+		plan.Changes = slices.DeleteFunc(plan.Changes, func(c spec.Change) bool { return c.Effect == spec.NoRestart })
+	}
+	if err != nil || plan.New || len(plan.Changes) > 0 {
 		s.T.Errorf("the same file would change the stored tree (%v):\n%s", err, out)
 	}
 }

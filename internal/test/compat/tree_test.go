@@ -21,10 +21,12 @@ func (t tree) stays(path string) bool {
 	return strings.HasPrefix(path, "shop/calm/shared") || !t.restored && strings.HasPrefix(path, "shop/calm/")
 }
 
-// text is the file of a version of the programs that are updated.
+// text is the file of a version of the programs that are updated. With its first line, both releases read it alike.
 func (t tree) text(version int) string {
 	var b strings.Builder
-	b.WriteString(`name: shop
+	b.WriteString(`edition: 2
+name: shop
+update: none
 restart_policy: {max_restarts: 10000, max_seconds: 60, backoff: {fixed: 0s}}
 children:
   - id: calm
@@ -48,8 +50,8 @@ children:
           - {id: first, run: [sh, -c, "sleep 3; exit 3"], env: MARK}
           - {id: second, run: %[2]s, env: MARK, exclusive: true}
       - {id: wanderer, run: %[2]s, env: MARK, exclusive: true}
-      - {id: web, run: [sh, -c, ": version %[1]d; exec sleep 100000"], env: MARK, replicas: 3, update: {parallel: 1, min_ready: 100ms}}
-      - {id: jobs, pool: {template: {run: [sleep, "100000"], env: MARK}, size: 2, max: 5}}
+      - {id: web, run: [sh, -c, ": version %[1]d; exec sleep 100000"], env: MARK, replicas: 3, rebalance: false, update: {parallel: 1, min_ready: 100ms, auto_revert: false}}
+      - {id: jobs, pool: {template: {run: [sleep, "100000"], env: MARK, rebalance: false}, size: 2, max: 5}}
 `, version, t.alone())
 	return b.String()
 }

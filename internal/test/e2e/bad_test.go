@@ -67,7 +67,7 @@ func badInput(block loopback.Block) []bad {
 		{"cycle of aliases", file("name: x\nchildren: &c\n  - {id: a, supervisor: {strategy: one_for_one}, children: *c}\n"), 1, []string{"tree.yaml:"}},
 		{"window that can never trip", file("name: x\nrestart_policy: {max_restarts: 5, max_seconds: 60, backoff: {fixed: 30s}}\nchildren: [{id: a, run: sleep 1}]\n"), 1,
 			[]string{"5 × 30s", "60"}},
-		{"missing program", file("name: missing\nrestart_policy: {max_restarts: 2, backoff: {fixed: 0s}}\nchildren: [{id: x, run: [no-such-program-here]}]\n",
+		{"missing program", file("name: missing\non_exhausted: stop\nrestart_policy: {max_restarts: 2, backoff: {fixed: 0s}}\nchildren: [{id: x, run: [no-such-program-here], on_exhausted: escalate}]\n",
 			"--wait", "--timeout", poll.Deadline.String()), 1, []string{"missing/x", "no-such-program-here"}},
 		{"unknown child", cmd("why", "good/zzz", "--data", "DIR"), 1, []string{"good/zzz"}},
 		{"unknown tree", cmd("stop", "nope", "--data", "DIR"), 1, []string{"nope"}},

@@ -23,6 +23,7 @@ import (
 
 // edgeTree has a child for the worker node, and one for the others.
 const edgeTree = `name: canarytree
+update: none
 children:
   - id: edge
     run: [sh, -c, 'echo canaryline $(wc -c <$CREDENTIALS_DIRECTORY/key); exec sleep 100000']

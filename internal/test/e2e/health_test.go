@@ -17,7 +17,7 @@ func TestHungChildIsListedUntilItExits(t *testing.T) {
 	c, dir := startCluster(t, 1, calm), t.TempDir()
 	data := c.Nodes[0].Dir
 	file := func(grace string) string {
-		return fmt.Sprintf(`{name: shop, children: [{id: worker, dir: %s, exclusive: true, grace: %s,
+		return fmt.Sprintf(`{name: shop, update: none, children: [{id: worker, dir: %s, exclusive: true, grace: %s,
   run: [sh, -c, "trap '' TERM; touch well; exec sleep 1000"], probe: {exec: [test, -e, well], interval: 100ms},
   liveness: {exec: [test, -e, well], interval: 100ms, timeout: 1m}}]}`, dir, grace)
 	}

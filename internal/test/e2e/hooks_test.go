@@ -45,7 +45,7 @@ children:
 			return ""
 		})
 	}
-	c.Apply(file)
+	c.Apply(file + "update: none\n")
 	poll.Until(t, "the child has set its traps", func() bool { return trace() == "initial" })
 	change(":", "drain term clean files")
 	c.Apply(file + "update: {how: reload}\n")

@@ -58,9 +58,10 @@ children:
 		return c.MissingChildren(s, []string{"each/a/n1", "each/a/n2", "each/a/n3"})
 	})
 	c.Submit(`name: typo
+on_exhausted: stop
 restart_policy: {max_restarts: 2, backoff: {fixed: 0s}}
 children:
-  - {id: a, run: [only-tow, "100000"]}
+  - {id: a, run: [only-tow, "100000"], on_exhausted: escalate}
 `)
 	c.Wait("the other tree to fail", func(s apitype.Status) string {
 		tree := s.Trees[2]

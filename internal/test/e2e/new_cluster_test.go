@@ -30,7 +30,7 @@ func TestCommandsBeforeTheFirstElection(t *testing.T) {
 		{line: "recovery-code"},
 		{line: "secret set shop/db", stdin: "password"},
 		{line: "notify set --format json", stdin: first.API() + "/hook"},
-		{line: "apply -", stdin: "edition: 2\nname: shop\nchildren:\n  - {id: web, run: [sleep, '100000'], replicas: 1}\n"},
+		{line: "apply -", stdin: "name: shop\nchildren:\n  - {id: web, run: [sleep, '100000'], replicas: 1}\n"},
 	}
 	var all sync.WaitGroup
 	failures := make(chan string, len(commands)+1)

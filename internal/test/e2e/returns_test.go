@@ -31,7 +31,7 @@ func nodesOfWorkers(s apitype.Status) map[string]string {
 // checkComposeRestart restarts all containers at once. Each child must return to its node.
 func checkComposeRestart(t *testing.T, d *composed) {
 	// Children that an earlier fault has handed on would return to their first nodes. A new tree has no such children.
-	const file = "{name: returns, children: [{id: a, replicas: 4, run: sleep 7200}, {id: b, run: sleep 7200}, {id: c, run: sleep 7200}]}"
+	const file = "{name: returns, children: [{id: a, replicas: 4, rebalance: false, run: sleep 7200}, {id: b, run: sleep 7200}, {id: c, run: sleep 7200}]}"
 	d.must(poll.Deadline, "docker", "exec", d.container("node1"), "sh", "-c", "echo '"+file+"' | selfware-node apply - --wait")
 	read := func() map[string]string {
 		nodes := nodesOfWorkers(d.settled())

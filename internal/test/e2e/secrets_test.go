@@ -20,6 +20,7 @@ import (
 
 // secretTree has children that say whether they have their secret, and never which.
 const secretTree = `name: shop
+update: none
 children:
   - id: api
     run: [sh, -c, 'echo $(sha256sum <$CREDENTIALS_DIRECTORY/db) $(printf %%s "$DB" | sha256sum) >>%[1]s/api; exec sleep 100000']

@@ -24,6 +24,7 @@ exec sleep 600
 
 const shippedTree = `
 name: shop
+update: none
 children:
   - {id: api, files: %[1]q, run: ./run $(FILES)/run, env_file: env, env: MARK, before_start: [[test, -x, run]]}
   - {id: db, files: %[1]q, run: ./run $(FILES)/run, env_file: env, env: MARK, volumes: [data]}

@@ -27,9 +27,10 @@ func TestMain(m *testing.M) {
 // The tree pay fails at once, and says something that must not be posted.
 const pay = `
 name: pay
+on_exhausted: stop
 restart_policy: {max_restarts: 1, max_seconds: 600}
 children:
-  - {id: worker, run: [sh, -c, "echo hunter$((1+1)) >&2; exit 3"]}
+  - {id: worker, run: [sh, -c, "echo hunter$((1+1)) >&2; exit 3"], on_exhausted: escalate}
 `
 
 // stack is three voters, and a fourth node that has not joined.

@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
+	"github.com/selfware/selfware/internal/test/oldspec"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -77,7 +78,7 @@ func (c *Cluster) must(err error) {
 }
 
 func (c *Cluster) parse(file string) *tree.Spec {
-	s, err := spec.Parse("tree.yaml", []byte(file))
+	s, err := oldspec.Parse("tree.yaml", []byte(file))
 	c.must(err)
 	return &s
 }

@@ -208,7 +208,7 @@ func hasCapabilities(p *tree.Program) bool {
 
 func hasLogSettings(p *tree.Program) bool {
 	l := p.Log
-	if l != nil && l.MaxAge == tree.DefaultLogAge { // edition 2 sets it for every process
+	if l != nil && l.MaxAge == tree.DefaultLogAge { // a tree file sets it for every process
 		l = l.WithMaxAge(0)
 	}
 	return l != nil && *l != tree.Log{Merge: l.Merge} && *l != tree.Log{Merge: l.Merge, To: "none"}

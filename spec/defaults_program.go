@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has the defaults of edition 2 for a program: $(NAME), env files and the age of logs. A changed
+// This file has the defaults of a program: $(NAME), env files and the age of logs. A changed
 // Program restarts its process, so ExpandEnv and ComposeEnv are set only where they make a difference.
 
 // The values of the keys expand and env_format.
@@ -30,14 +30,14 @@ const logAgeNever time.Duration = -1
 func expandEntry() entry[draft] {
 	return bind(entry[draft]{name: "expand", workerOnly: true, restarts: true, field: "Program.ExpandEnv", examples: []any{expandEnv},
 		doc: "Which names `$(NAME)` expands. With `ports`, those of `ports`, `uses`, `files` and `volumes`; other names stay as they are. With `env`, also those of `env`; " +
-			"any other name is an error, and `$$(` stands for `$(`. The default is `ports` in edition 1 and `env` in edition 2."},
+			"any other name is an error, and `$$(` stands for `$(`. The default is `env`."},
 		enumKind(expandPorts, expandEnv), "", func(d *draft) *string { return &d.expand })
 }
 
 func envFormatEntry() entry[draft] {
 	return bind(entry[draft]{name: "env_format", workerOnly: true, restarts: true, field: "Program.ComposeEnv", examples: []any{formatCompose},
 		doc: "Syntax of the files in `env_file`. `compose` is that of Docker Compose, with `${NAME}` and comments after values. `plain` expands nothing. " +
-			"The default is `plain` in edition 1 and `compose` in edition 2."},
+			"The default is `compose`."},
 		enumKind(formatPlain, formatCompose), "", func(d *draft) *string { return &d.envFormat })
 }
 
@@ -65,10 +65,7 @@ func logAgeKind() kind[time.Duration] {
 }
 
 // expandsEnv reports whether $(NAME) expands the names of env in a worker that was read from a file.
-func (r *reader) expandsEnv(d *draft) bool {
-	key := d.templateOrSelf().expand
-	return key == expandEnv || key == "" && r.edition >= tree.EditionServices
-}
+func (d *draft) expandsEnv() bool { return d.templateOrSelf().expand != expandPorts }
 
 // resolveProgramKeys sets the fields that expand, env_format and log.max_age stand for, and checks each
 // $(NAME).
@@ -76,17 +73,16 @@ func (c *checker) resolveProgramKeys(d *draft) {
 	if d.sup != nil {
 		return
 	}
-	isServices, format := c.edition >= tree.EditionServices, d.templateOrSelf().envFormat
-	d.program.ComposeEnv = len(d.envFiles) > 0 && (format == formatCompose || format == "" && isServices)
+	d.program.ComposeEnv = len(d.envFiles) > 0 && d.templateOrSelf().envFormat != formatPlain
 	switch age := logAgeOf(&d.program); {
 	case age == logAgeNever:
 		d.program.Log = d.program.Log.WithMaxAge(0)
-	case age == 0 && isServices && d.program.Func == "":
+	case age == 0 && d.program.Func == "":
 		d.program.Log = d.program.Log.WithMaxAge(tree.DefaultLogAge)
 	}
 	p := d.program
 	setEnv(&p, d.env)
-	d.program.ExpandEnv = c.expandsEnv(d) && expand.Matters(&p)
+	d.program.ExpandEnv = d.expandsEnv() && expand.Matters(&p)
 	if d.program.ExpandEnv && len(c.errs) == 0 && len(c.unexpandable) < MaxErrors { // a key with an error is left out, and its names would seem unknown
 		c.unexpandable = append(c.unexpandable, c.findExpansionErrors(d, &p)...)
 	}
@@ -162,6 +158,9 @@ func expansionHint(m expand.Mistake, p *tree.Program) string {
 	if name == tree.EnvFiles {
 		return "add files: ./build to the child, or " + escape
 	}
+	if name == "PORT" {
+		return "add ports: {http: 8080} to the child, or " + escape
+	}
 	if volume, isVolume := strings.CutPrefix(name, "VOLUME_"); isVolume && tree.ValidPortName(volume) {
 		return "add " + strings.ToLower(volume) + " to the volumes of the child, or " + escape
 	}
@@ -171,7 +170,7 @@ func expansionHint(m expand.Mistake, p *tree.Program) string {
 	return escape + ", or add it to env"
 }
 
-// setProgramKeys sets the keys expand and env_format of d as a file of edition 1 would have them.
+// setProgramKeys sets the keys expand and env_format of d where the program has the feature, for Diff.
 func (d *draft) setProgramKeys() {
 	if d.program.ExpandEnv {
 		d.expand = expandEnv
@@ -181,8 +180,8 @@ func (d *draft) setProgramKeys() {
 	}
 }
 
-// omitProgramDefaults prepares drafts for a file of edition 2. It removes the values that are defaults
-// there, and adds the keys that turn a default off.
+// omitProgramDefaults prepares drafts for a file. It removes the values that are defaults, and
+// adds the keys that turn a default off.
 func omitProgramDefaults(children []*draft) {
 	for _, child := range children {
 		if child.sup != nil {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// validateEdition checks the edition, and the settings of the root that came with edition 2.
-func validateEdition(s *Spec) error {
+// validateRootPolicies checks Spec.Edition, the retries of the root, and the planned restarts of all children.
+func validateRootPolicies(s *Spec) error {
 	if s.Edition != 0 && s.Edition != EditionServices {
 		return specError("spec.edition", text(s.Name), numberText(s.Edition))
 	}
