@@ -110,6 +110,24 @@ func TestWhatIsSaidOfPorts(t *testing.T) {
 	}
 }
 
+func TestPlanSaysWhenFixedPortCloses(t *testing.T) {
+	const file = "{name: game, children: [{id: a, run: ./a, ports: {play: {at: 1, listen: 3000}, admin: 2}}]}"
+	w := newEmptyWorld(t, 1)
+	w.createCluster(7)
+	ask, admin := w.nodes[0].tls(t), w.grant(access.Grant{Name: "ann", Role: access.Admin})
+	wantNote := func(method, path, want string) {
+		t.Helper()
+		if code, body := ask(method, path, file, admin); code >= 300 || !strings.Contains(body, want) || strings.Contains(body, "will be closed") != (want != "") {
+			t.Errorf("%s: want %q, got %d %s", path, want, code, body)
+		}
+	}
+	wantNote("PUT", "/v1/trees/game", "only by the first apply after")
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	wantNote("POST", "/v1/plan", "game/a:play: its port 3000 will be closed to machines outside the cluster; to keep it open, set `publish: 3000`")
+	wantNote("PUT", "/v1/trees/game", "will be closed")
+	wantNote("POST", "/v1/plan", "")
+}
+
 func TestPlanNamesLostPortsThatOtherTreesUse(t *testing.T) {
 	w := closedWorld(t, 1)
 	ask := w.nodes[0].tls(t)

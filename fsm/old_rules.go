@@ -60,6 +60,8 @@ const (
 
 	// previousBackupLevel keeps the last backup before a restore.
 	previousBackupLevel = 8
+	// closedListenLevel closes the fixed ports of a tree when it is applied.
+	closedListenLevel = 8
 )
 
 // oldRulesApply reports whether the state is below the newest level.
@@ -84,6 +86,11 @@ func (s *state) oldRulesLackKeptRuns() bool { return s.level < keepLevel }
 func (s *state) oldRulesLackKeptMigrations() bool { return s.level < keepMigrationsLevel }
 
 func (s *state) oldRulesLackPreviousBackups() bool { return s.level < previousBackupLevel }
+
+func (s *state) oldRulesLackClosedListen() bool { return s.level < closedListenLevel }
+
+// CanCloseListen reports whether an apply closes the fixed ports of its tree. See supervisor.Tree.ClosesListen.
+func (v View) CanCloseListen() bool { return v.s.level >= closedListenLevel }
 
 // renderErrorInFirstWording returns what level 0 stores as the answer to a request. err may be nil.
 func renderErrorInFirstWording(err error) string {

@@ -91,3 +91,14 @@ func withPortLabels(given, claimed map[string]string) map[string]string {
 	}
 	return labels
 }
+
+// MemberAddresses returns the cluster addresses of the nodes that have not left. They may reach the ports that are closed to
+// other machines.
+func (v View) MemberAddresses() (all []string) {
+	for _, n := range v.Nodes() {
+		if n.State != NodeGone && n.Address != "" {
+			all = append(all, n.Address)
+		}
+	}
+	return all
+}

@@ -87,3 +87,25 @@ func TestWorkerNodeSaysOnlyWhatIsTaken(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestFixedPortsCloseAtFirstApplyAfterUpgrade(t *testing.T) {
+	h := newHarness(t, "n1")
+	want := func(when, name string, isClosed bool) {
+		t.Helper()
+		h.m.View(func(v View) {
+			if got := v.Tree(name).ClosesListen(); got != isClosed {
+				t.Errorf("%s, the ports of %s are closed: %v", when, name, got)
+			}
+		})
+	}
+	shop := func(at int) Command { return withPorts("shop", 0, tree.Port{At: at, Listen: 3000}) }
+	h.must(raiseTo(closedListenLevel-1), shop(1), shop(2))
+	want("before the upgrade", "shop", false)
+	h.must(raiseTo(closedListenLevel), withPorts("new", 0, tree.Port{At: 3, Listen: 3001}))
+	want("after its first apply", "new", true)
+	h.must(Command{Type: TypeVerb, Verb: &Verb{Verb: VerbRollout + string(tree.RolloutRevert), Path: "shop", Version: 1}})
+	want("after the upgrade and a rollback", "shop", false)
+	h.must(Command{Type: TypeBatch, Batch: []Command{shop(1)}})
+	h = h.restored()
+	want("after an apply without changes", "shop", true)
+}

@@ -85,12 +85,20 @@ func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 }
 
 // createOrEditTree gives the edit to its tree, or creates the tree if there is none. It sets edit.Members.
-func (s *state) createOrEditTree(edit tree.Edit) Result {
+func (s *state) createOrEditTree(edit tree.Edit) (res Result) {
 	edit.Members = s.membersFor(&edit.Spec)
 	if t := s.trees[edit.Spec.Name]; t != nil {
-		return s.editTree(t, edit)
+		res = s.editTree(t, edit)
+	} else {
+		res = s.createTree(edit)
 	}
-	return s.createTree(edit)
+	if s.oldRulesLackClosedListen() {
+		return res
+	}
+	if t := s.trees[edit.Spec.Name]; t != nil && res.Err == nil && edit.Restores == 0 {
+		t.CloseListen()
+	}
+	return res
 }
 
 // specsByName holds the specs that one command applies, by tree name.

@@ -11,7 +11,9 @@ import (
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/issuer"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/control"
@@ -30,11 +32,38 @@ func (n *Node) openRelayController() agent.Ports {
 		Machine: system.Machine{Runner: n.runner, Key: agent.Key, Dir: filepath.Join(n.dir, "run", "relay")},
 		Node:    n.relayNodeInfo, Host: host, Relabel: func() { n.agent.Introduce() }, Seed: rand.Uint64(), Logger: n.log.With("part", "relay"),
 		IsUnhealthy: func(ref tree.Ref) bool { return n.runner.IsUnhealthy(agent.Key(ref)) },
+		Filter:      n.portFilter(), Members: n.listMemberAddresses,
 	})
 	for _, p := range n.runner.Live() {
 		n.ports.Adopt(p.Memo, p.Stopping)
 	}
 	return n.ports
+}
+
+// portFilter returns what closes the ports of programs to other machines. It returns nil on a loopback address other than the
+// default, which is for trying several nodes on one machine, as dev does. Such a node leaves the machine's firewall alone.
+func (n *Node) portFilter() control.Filter {
+	if bind := net.ParseIP(n.settings.Bind); bind.IsLoopback() && bind.To4() != nil && bind.String() != tree.Localhost {
+		return nil
+	}
+	return n.runner.PortFilter()
+}
+
+// portFilterNotices reports ports that should be closed and are not. An ordinary user may run a node on loopback without that.
+func (n *Node) portFilterNotices() []notice.Notice {
+	if n.runner == nil || net.ParseIP(n.settings.Bind).IsLoopback() {
+		return nil
+	}
+	return n.runner.PortFilter().Notices()
+}
+
+// listMemberAddresses returns the cluster addresses of the nodes that this node knows by itself.
+func (n *Node) listMemberAddresses() (all []string) {
+	n.cluster.Machine().View(func(v fsm.View) { all = v.MemberAddresses() })
+	if len(all) == 0 { // a worker node has no replica
+		return n.knownClusterAddrs()
+	}
+	return all
 }
 
 // relayNodeInfo returns the node's current addresses and keys for the relay.

@@ -63,12 +63,25 @@ type Network interface {
 	ListenPacket(addr netip.AddrPort, group string) (net.PacketConn, error)
 	// Dial connects to the relay of another node.
 	Dial(ctx context.Context, from netip.Addr, addr string) (net.Conn, error)
-	// DialProgram connects to a port of this machine, for a client from outside the cluster if published is true.
-	DialProgram(ctx context.Context, port sockets.Port, published bool) (net.Conn, error)
+	// DialProgram connects to a port of this machine, from the address that stands for the origin.
+	DialProgram(ctx context.Context, port sockets.Port, origin Origin) (net.Conn, error)
 	// Queued reports whether a port of this machine has connections or data that its program has not
 	// taken yet.
 	Queued(port sockets.Port) bool
 }
+
+// Origin says where a connection comes from. A program on the machine sees another address for each value.
+type Origin int
+
+const (
+	// FromCluster is a client of Port.At or of a service address.
+	FromCluster Origin = iota
+	// FromProxy is a request to a URL, or a connection to a published port that begins with a PROXY header. Programs trust
+	// its address for the headers. It also stands for a client that reaches a published port from a loopback address.
+	FromProxy
+	// FromOutside is any other client of a published port.
+	FromOutside
+)
 
 // Socket holds a TCP address, even while it refuses connections.
 type Socket interface {

@@ -410,3 +410,17 @@ func TestThoseThatWaitAreServedOldestFirst(t *testing.T) {
 		}
 	})
 }
+
+func TestClientOfAnotherMachineHasNoLoopbackAddress(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.route(w.b.start(child, 0).serve(func(conn net.Conn) { fmt.Fprint(conn, conn.RemoteAddr().(*net.TCPAddr).IP) }))
+		for _, entry := range []*node{w.a, w.b} {
+			conn, err := w.net.Host("192.0.2.7").Dial(w.Context(), entry.ip+":80")
+			w.must(err)
+			if got, _ := io.ReadAll(conn); string(got) != "198.19.255.2" {
+				w.Errorf("through %s, the program sees %q", entry.ip, got)
+			}
+			conn.Close()
+		}
+	})
+}

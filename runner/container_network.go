@@ -245,7 +245,7 @@ func (p *proc) describeContainerWithoutAddress() (netmap.Container, bool) {
 	return c, true
 }
 
-// networkKeeper implements nodenet.Keeper.
+// networkKeeper implements nftable.Keeper.
 type networkKeeper struct{ *Keeper }
 
 // Store sends the keeper a copy of fd, so that the caller may close fd at any time.

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/network/portfilter"
 	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/runner/logs"
@@ -69,6 +70,7 @@ type Runner struct {
 	leftovers int
 
 	keeper     *Keeper
+	portFilter *portfilter.Filter
 	keeperLost chan struct{} // closed when the connection to the keeper has ended
 	yield      chan struct{} // closed when the keeper wants this process to exit
 
@@ -150,6 +152,7 @@ func (r *Runner) open() error {
 	}
 	r.adoptProcs()
 	r.openNodeNetwork()
+	r.portFilter = portfilter.New(networkKeeper{r.keeper})
 	r.adoptStoredFiles()
 	r.openWaitlist()
 	r.sendToKeeper(&wire.Message{Op: wire.Sweep})
@@ -173,6 +176,9 @@ func (r *Runner) close() {
 	}
 	if r.containers.nodeNetwork != nil {
 		r.containers.nodeNetwork.Close()
+	}
+	if r.portFilter != nil {
+		r.portFilter.Close()
 	}
 	r.closeStoredFiles()
 	r.keeper.Close()
@@ -216,6 +222,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	r.goroutines.Go(r.pacingLoop)
 	r.goroutines.Go(r.recheckLoop)
 	r.goroutines.Go(func() { r.containers.nodeNetwork.Run(r.stepContext) })
+	r.goroutines.Go(func() { r.portFilter.Run(r.stepContext) })
 	r.goroutines.Go(r.logGuardKills)
 	r.goroutines.Go(func() { r.helperPoller.Wait(r.onHelperPipeReadable) })
 	r.goroutines.Go(func() { r.notifyPoller.Wait(r.onNotifySocketReadable) })

@@ -41,6 +41,7 @@ var startSteps = []startStep{
 	(*Runner).waitForTurn,
 	(*Runner).chooseCommand,
 	(*Runner).giveSecrets,
+	(*Runner).waitForPortFilter,
 	(*Runner).joinNetwork,
 	(*Runner).createBundle,
 }

@@ -110,10 +110,10 @@ process_groups() {
 cluster_groups() {
 	if is_root; then
 		group 'five nodes under faults' real_test ./jepsen-lite
-		is_test_all || group 'containers on two nodes' real_test -run AcrossNodes ./internal/test/nettest
+		is_test_all || group 'containers and ports on two nodes' real_test -run AcrossNodes ./internal/test/nettest
 	else
 		skip_group 'five nodes under faults' 'needs root'
-		skip_group 'containers on two nodes' 'needs root'
+		skip_group 'containers and ports on two nodes' 'needs root'
 	fi
 	is_test_all || group 'two versions in one cluster' real_test -skip "$everyday_compat" ./internal/test/compat
 	group 'three nodes, docker-compose' real_test -parallel 6 -skip "$everyday_e2e" ./internal/test/e2e

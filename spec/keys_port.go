@@ -49,7 +49,7 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 		doc: "The program counts as started even if it does not listen on this port. The ports that `expose` adds are optional."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.Optional }),
 	bind(entry[portDraft]{name: "publish", field: "Port.Publish", examples: []any{80},
-		doc: "Port on which every node accepts connections from other machines. A container sees the address of the client, and any other program sees 127.66.0.1."},
+		doc: "Port on which every node accepts connections from other machines. A container sees the address of the client, and any other program sees 198.19.255.2."},
 		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Publish }),
 	bind(entry[portDraft]{name: "proxy", field: "Port.Proxy", examples: []any{true},
 		doc: "Begins every connection with a header of the PROXY protocol, version 2, which has the address of the client."},

@@ -1,6 +1,10 @@
 package supervisor
 
-import "github.com/selfware/selfware/tree"
+import (
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
 
 // This file reports the addresses of a tree and the workers behind them. No decision of the tree depends
 // on addresses.
@@ -53,4 +57,14 @@ func (t *Tree) Program(path string) *tree.Program {
 		return n.spec.Program
 	}
 	return nil
+}
+
+// ClosesListen reports whether nodes close the tree's fixed ports (tree.Port.Listen) to other machines. The ports of a tree
+// that version 0.8 has stored stay open until it is applied again, because clients may depend on them.
+func (t *Tree) ClosesListen() bool { return t.closesListen }
+
+// CloseListen makes ClosesListen true from now on, if the tree has a fixed port. Call it after the Step of an apply.
+func (t *Tree) CloseListen() {
+	t.closesListen = t.closesListen || slices.ContainsFunc(t.addresses, func(a tree.Address) bool { return a.Listen != 0 })
+	t.digests.rest = Digest{}
 }

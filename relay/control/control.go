@@ -39,7 +39,7 @@ type Machine interface {
 	Serves(tree.Ref) bool
 }
 
-// Config is what a Controller needs. Every field but IsUnhealthy is required.
+// Config is what a Controller needs. Every field but IsUnhealthy, Filter and Members is required.
 type Config struct {
 	Machine Machine
 	// Node returns the current description of the node. Host is the address at which other nodes reach
@@ -50,6 +50,10 @@ type Config struct {
 	Relabel func()
 	// IsUnhealthy reports whether a process is being stopped because it has failed its liveness check.
 	IsUnhealthy func(tree.Ref) bool
+	// Filter closes the ports of programs to other machines. With it, Members must return link.Absent.Members as far as the
+	// node knows them without a leader.
+	Filter  Filter
+	Members func() []string
 	// Seed is for the choice of ports.
 	Seed   uint64
 	Logger *slog.Logger
@@ -82,6 +86,7 @@ type Controller struct {
 	nextPort       uint64
 	services       netns.Services // nil until the node is asked to run a container
 	network        containerNetwork
+	filter         filterState
 
 	node     relay.Node
 	sessions map[int]*session // by the number of the relay
@@ -138,9 +143,11 @@ func (c *Controller) mergePorts(news link.PortsDown) {
 		c.network.isStale = true
 		wait.Wake(c.network.wake)
 	}
+	c.filter.isStale = c.filter.isStale || news.Addresses != nil || news.Absent != nil || news.Sites != nil
 	if news.Addresses == nil {
 		return
 	}
+	c.filter.indexAddresses(news.Addresses.List)
 	ids := make(map[string]bool)
 	c.listedAt = time.Now()
 	c.declared = make(map[int]bool)

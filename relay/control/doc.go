@@ -1,5 +1,6 @@
 // Package control is the agent's side of the relay. It chooses the ports on which programs listen, runs
 // a relay while the cluster has addresses, and passes it the updates from the leader and the agent.
+// It also decides which ports the machine closes to others (filter.go).
 // Without addresses it uses no process, socket or timer.
 //
 // # Faults and their outcome

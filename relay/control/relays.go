@@ -34,6 +34,7 @@ const (
 func (c *Controller) Run(ctx context.Context) error {
 	defer c.wg.Wait()
 	var described time.Time
+	c.refreshOwnMembers()
 	if c.network.host != nil {
 		c.sendNodeIfChanged() // the service addresses and the key of the mesh depend on it
 		c.wg.Go(func() { c.followContainers(ctx) })
@@ -45,7 +46,8 @@ func (c *Controller) Run(ctx context.Context) error {
 			c.reconcileRelays(ctx)
 		}
 		c.pollReadiness()
-		if len(c.sessions) > 0 || c.needsRelay() {
+		c.updateFilter()
+		if len(c.sessions) > 0 || c.needsRelay() || len(c.runs) > 0 {
 			look = time.After(readinessInterval)
 		}
 		c.mu.Unlock()
@@ -53,6 +55,7 @@ func (c *Controller) Run(ctx context.Context) error {
 			described = time.Now()
 			c.sendNodeIfChanged()
 			c.killUnresponsiveRelays()
+			c.refreshOwnMembers()
 		}
 		select {
 		case <-ctx.Done():

@@ -96,18 +96,18 @@ func (l listener) Accept() (net.Conn, error) {
 }
 
 // dialLocal connects to an address of this machine. It respects the deadline of ctx, but not its
-// cancellation.
-func dialLocal(ctx context.Context, addr netip.AddrPort, published bool) (net.Conn, error) {
+// cancellation. If from is the zero Addr, the kernel chooses the source.
+func dialLocal(ctx context.Context, from netip.Addr, addr netip.AddrPort) (net.Conn, error) {
 	fd, err := newSocket(addr, unix.SOCK_STREAM)
 	if err != nil {
 		return nil, err
 	}
-	return connectSocket(ctx, fd, addr, published)
+	return connectSocket(ctx, fd, from, addr)
 }
 
 // connectSocket connects a new TCP socket, and takes ownership of it.
-func connectSocket(ctx context.Context, fd int, addr netip.AddrPort, published bool) (_ net.Conn, err error) {
-	if err = beginConnect(fd, addr, published); err != nil && err != unix.EALREADY {
+func connectSocket(ctx context.Context, fd int, from netip.Addr, addr netip.AddrPort) (_ net.Conn, err error) {
+	if err = beginConnect(fd, from, addr); err != nil && err != unix.EALREADY {
 		rawClose(fd)
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func connectSocket(ctx context.Context, fd int, addr netip.AddrPort, published b
 	if err != nil {
 		err = c.awaitConnect(ctx, addr)
 	}
-	if err == nil && !published && localAddr(fd) == addr {
+	if err == nil && !from.IsValid() && localAddr(fd) == addr {
 		err = unix.ECONNREFUSED // it has connected to itself
 		_ = c.SetLinger(0)
 	}
@@ -128,11 +128,11 @@ func connectSocket(ctx context.Context, fd int, addr netip.AddrPort, published b
 
 // beginConnect starts to connect. On loopback the result is known at once, unless the program's accept
 // queue is full: then it returns EALREADY.
-func beginConnect(fd int, addr netip.AddrPort, published bool) error {
+func beginConnect(fd int, from netip.Addr, addr netip.AddrPort) error {
 	err := enableSockopt(fd, unix.IPPROTO_TCP, unix.TCP_NODELAY)
-	if err == nil && published {
+	if err == nil && from.IsValid() {
 		deferPortChoice(uintptr(fd))
-		err = rawBind(fd, netip.AddrPortFrom(publishedSource, 0))
+		err = rawBind(fd, netip.AddrPortFrom(from, 0))
 	}
 	if err == nil {
 		err = rawConnect(fd, addr)

@@ -113,7 +113,7 @@ func (n *network) DialContainer(ctx context.Context, port sockets.Port, client n
 	if port.Network == "udp" {
 		return connectUDP(fd, to)
 	}
-	conn, err := connectSocket(ctx, fd, to, false)
+	conn, err := connectSocket(ctx, fd, netip.Addr{}, to)
 	if errors.Is(err, unix.ECONNREFUSED) && listensOnlyOnSelf(port) {
 		return dialInsideContainer(ctx, port)
 	}
@@ -153,7 +153,7 @@ func dialInsideContainer(ctx context.Context, port sockets.Port) (conn net.Conn,
 		if port.Network == "udp" {
 			conn, err = net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(to))
 		} else {
-			conn, err = dialLocal(ctx, to, false)
+			conn, err = dialLocal(ctx, netip.Addr{}, to)
 		}
 		return err
 	})

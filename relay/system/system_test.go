@@ -107,14 +107,14 @@ func TestProgramWithFullQueue(t *testing.T) {
 	addr := netip.AddrPortFrom(localhost, reserved(t))
 	fd := must(newBoundSocket("tcp", addr))
 	defer syscall.Close(fd)
-	if _, err := dialLocal(t.Context(), addr, false); err != syscall.ECONNREFUSED {
+	if _, err := dialLocal(t.Context(), netip.Addr{}, addr); err != syscall.ECONNREFUSED {
 		t.Fatal(err)
 	}
 	defer must(newTCPListener(fd, 0)).Close()
 	soon, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	for range 10 {
-		conn, err := dialLocal(soon, addr, true)
+		conn, err := dialLocal(soon, proxySource, addr)
 		if err != nil {
 			return
 		}

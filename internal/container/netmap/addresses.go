@@ -20,6 +20,9 @@ var (
 	Machine = netip.MustParseAddr("198.19.255.253")
 	// IPv6Client is the address that a container sees for a client with an IPv6 address.
 	IPv6Client = netip.MustParseAddr("198.19.255.1")
+	// OutsideClient is the address that a program on the machine sees for a client from another machine. It is neither a
+	// loopback address nor a private address, so no program trusts it by default.
+	OutsideClient = netip.MustParseAddr("198.19.255.2")
 	// NameServer is where containers send their queries, as under Docker.
 	NameServer = netip.MustParseAddrPort("127.0.0.11:53")
 	// Self leads to the container that uses it.

@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/router"
 	"github.com/selfware/selfware/internal/container/uplink"
+	"github.com/selfware/selfware/internal/network/nftable"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -27,16 +28,9 @@ const (
 	idleTime = time.Minute
 )
 
-// Keeper holds open files for the next agent.
-type Keeper interface {
-	Stored(name string) *os.File
-	Store(name string, fd int) error
-	Drop(name string) error
-}
-
 // Config is what a Network needs. Every field is required.
 type Config struct {
-	Keeper    Keeper
+	Keeper    nftable.Keeper
 	WireGuard mesh.Program
 	Logger    *slog.Logger
 	// EnterContainer calls do in the network namespace that has an address. It does nothing if there is no such namespace.

@@ -1,9 +1,8 @@
 // Package uplink connects a node's router, which is a network namespace, to the machine. It is the only package that
-// changes the machine's interfaces, forwarding settings and firewalls.
+// changes the machine's interfaces and forwarding settings, and the firewalls of other programs.
 //
-// Each node has a veth pair with a /30 from 198.19.0.0/17, and an nftables table that masquerades it. The table has the
-// flag "owner": it survives `nft flush ruleset`, and the kernel removes it when the last copy of its netlink socket is
-// closed. So an uplink is in use exactly as long as its table exists.
+// Each node has a veth pair with a /30 from 198.19.0.0/17, and an nftables table that masquerades it. The table ends with
+// its socket (see package nftable), so an uplink is in use exactly as long as its table exists.
 //
 // The nodes of one network namespace share the rest, and the last node to leave undoes it:
 //
@@ -15,7 +14,8 @@
 //
 // A file in /run records these shared changes before they are made, and its lock makes the nodes take turns.
 //
-// An [Opening] opens the same firewalls for the tunnel of mirrored volumes.
+// An [Opening] opens the same firewalls for the tunnel of mirrored volumes. [AddOutsideRoute] gives the machine
+// the address from which programs receive the clients of other machines.
 //
 // # Faults and their outcome
 //

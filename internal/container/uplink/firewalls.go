@@ -16,6 +16,8 @@ import (
 	"github.com/google/nftables"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/network/nftable"
 )
 
 // A firewall is one of the firewalls that the nodes open for their uplinks. The record stores these names.
@@ -97,7 +99,7 @@ func closeFirewalls(rec *record) (err error) {
 
 // readRulesetGeneration returns a value that changes with every change to nftables.
 func readRulesetGeneration() ([]byte, error) {
-	answers, err := newRequest(unix.NFT_MSG_GETGEN, 0, nftables.TableFamilyUnspecified).Execute(unix.NETLINK_NETFILTER, 0)
+	answers, err := nftable.NewRequest(unix.NFT_MSG_GETGEN, 0, nftables.TableFamilyUnspecified).Execute(unix.NETLINK_NETFILTER, 0)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the generation of nftables: %w", err)
 	}
@@ -106,11 +108,11 @@ func readRulesetGeneration() ([]byte, error) {
 
 // rulesMentionUplinks reports whether a rule in a chain names the uplinks. An empty chain stands for the whole table.
 func rulesMentionUplinks(table *nftables.Table, chain string) (bool, error) {
-	filter := []*nl.RtAttr{newStringAttr(unix.NFTA_RULE_TABLE, table.Name)}
+	filter := []*nl.RtAttr{nftable.NewStringAttr(unix.NFTA_RULE_TABLE, table.Name)}
 	if chain != "" {
-		filter = append(filter, newStringAttr(unix.NFTA_RULE_CHAIN, chain))
+		filter = append(filter, nftable.NewStringAttr(unix.NFTA_RULE_CHAIN, chain))
 	}
-	rules, err := newRequest(unix.NFT_MSG_GETRULE, unix.NLM_F_DUMP, table.Family, filter...).Execute(unix.NETLINK_NETFILTER, 0)
+	rules, err := nftable.NewRequest(unix.NFT_MSG_GETRULE, unix.NLM_F_DUMP, table.Family, filter...).Execute(unix.NETLINK_NETFILTER, 0)
 	if err != nil && !errors.Is(err, nl.ErrDumpInterrupted) { // the change that interrupted it causes another check
 		return false, fmt.Errorf("cannot read the nftables table %s: %w", table.Name, err)
 	}

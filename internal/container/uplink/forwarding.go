@@ -68,7 +68,7 @@ func (u *Uplink) enableForwarding(rec *record) error {
 	if err := rec.saveChanges(); err != nil {
 		return err
 	}
-	if err := u.table.replaceChains(buildChains(u.name, u.machineAddress(), opened)); err != nil {
+	if err := u.replaceChains(buildChains(u.name, u.machineAddress(), opened)); err != nil {
 		return err
 	}
 	for _, name := range closed {

@@ -15,6 +15,10 @@ func RemoveLeftovers() error {
 	if os.Geteuid() != 0 {
 		return nil
 	}
+	return errors.Join(removeUnusedOutsideRoutes(), removeUnusedUplinks())
+}
+
+func removeUnusedUplinks() error {
 	// firewalld's permanent configuration survives a power failure, and the record does not.
 	trusted := hasPermanentFirewalldEntry()
 	if !trusted && !recordExists() {

@@ -17,10 +17,12 @@ import (
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netns"
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/network/nftable"
 )
 
 // namePrefix begins the name of the machine's end of every uplink.
-const namePrefix = "selfware"
+const namePrefix = nftable.NamePrefix
 
 // A slot numbers the /30 networks of 198.19.0.0/17. It is also the number in the name of the machine's end.
 type slot int

@@ -13,32 +13,23 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/network/nftable"
 )
 
-// A chain is a base chain with the policy accept.
-type chain struct {
-	name     string
-	kind     nftables.ChainType
-	hook     uint32
-	priority nftables.ChainPriority
-	rules    []rule
-}
-
-// A rule, or a part of one, is a list of expressions.
-type rule = []expr.Any
+type rule = nftable.Rule
 
 // statusDNAT is the kernel's IPS_DST_NAT.
 const statusDNAT = 1 << 5
 
 // buildChains returns the content of an uplink's table. opened has the interfaces that forward only for the nodes.
 // machine is the address to which netmap.Machine leads.
-func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []chain {
-	accept, drop := rule{&expr.Verdict{Kind: expr.VerdictAccept}}, rule{&expr.Verdict{Kind: expr.VerdictDrop}}
+func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []nftable.Chain {
+	accept, drop := nftable.Accept, nftable.Drop
 	guard := []rule{
-		slices.Concat(matchName(expr.MetaKeyIIFNAME, uplink), clampSegmentSize()),
-		slices.Concat(matchName(expr.MetaKeyOIFNAME, uplink), clampSegmentSize()),
+		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), clampSegmentSize()),
+		slices.Concat(nftable.MatchName(expr.MetaKeyOIFNAME, uplink), clampSegmentSize()),
 		slices.Concat(matchConnection(expr.CtKeySTATE, expr.CtStateBitESTABLISHED|expr.CtStateBitRELATED), accept),
-		slices.Concat(matchName(expr.MetaKeyOIFNAME, uplink), drop),
+		slices.Concat(nftable.MatchName(expr.MetaKeyOIFNAME, uplink), drop),
 		slices.Concat(matchConnection(expr.CtKeySTATUS, statusDNAT), accept),
 	}
 	for _, link := range opened {
@@ -49,12 +40,12 @@ func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []cha
 		}
 		guard = append(guard, slices.Concat(from, drop))
 	}
-	masquerade := slices.Concat(matchName(expr.MetaKeyIIFNAME, uplink), rule{&expr.Masq{}})
-	toMachine := slices.Concat(matchName(expr.MetaKeyIIFNAME, uplink), replaceDestination(netmap.Machine, machine))
-	return []chain{
-		{"machine", nftables.ChainTypeNAT, unix.NF_INET_PRE_ROUTING, *nftables.ChainPriorityNATDest, []rule{toMachine}},
-		{"guard", nftables.ChainTypeFilter, unix.NF_INET_FORWARD, *nftables.ChainPriorityFilter, guard},
-		{"outgoing", nftables.ChainTypeNAT, unix.NF_INET_POST_ROUTING, *nftables.ChainPriorityNATSource, []rule{masquerade}},
+	masquerade := slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), rule{&expr.Masq{}})
+	toMachine := slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), replaceDestination(netmap.Machine, machine))
+	return []nftable.Chain{
+		{Name: "machine", Kind: nftables.ChainTypeNAT, Hook: unix.NF_INET_PRE_ROUTING, Priority: *nftables.ChainPriorityNATDest, Rules: []rule{toMachine}},
+		{Name: "guard", Kind: nftables.ChainTypeFilter, Hook: unix.NF_INET_FORWARD, Priority: *nftables.ChainPriorityFilter, Rules: guard},
+		{Name: "outgoing", Kind: nftables.ChainTypeNAT, Hook: unix.NF_INET_POST_ROUTING, Priority: *nftables.ChainPriorityNATSource, Rules: []rule{masquerade}},
 	}
 }
 
@@ -63,17 +54,12 @@ func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []cha
 //
 //	tcp flags syn tcp option maxseg size set rt mtu
 func clampSegmentSize() rule {
-	const flagsOffset, flagSYN, optionMSS = 13, 2, 2
-	return rule{
-		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1},
-		&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: 1, Mask: []byte{flagSYN}, Xor: []byte{0}},
-		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: []byte{0}},
+	const optionMSS = 2
+	return append(nftable.MatchTCPFlag(nftable.FlagSYN),
 		&expr.Rt{Register: 1, Key: expr.RtTCPMSS},
 		&expr.Byteorder{SourceRegister: 1, DestRegister: 1, Op: expr.ByteorderHton, Len: 2, Size: 2},
 		&expr.Exthdr{SourceRegister: 1, Op: expr.ExthdrOpTcpopt, Type: optionMSS, Offset: 2, Len: 2},
-	}
+	)
 }
 
 // replaceDestination sends the connections for one IPv4 address to another.
@@ -96,12 +82,6 @@ func matchConnection(key expr.CtKey, bits uint32) rule {
 		&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: 4, Mask: encodeHostOrder(bits), Xor: encodeHostOrder(0)},
 		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: encodeHostOrder(0)},
 	}
-}
-
-func matchName(key expr.MetaKey, name string) rule {
-	padded := make([]byte, unix.IFNAMSIZ)
-	copy(padded, name)
-	return rule{&expr.Meta{Key: key, Register: 1}, &expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: padded}}
 }
 
 // matchIndex matches an interface by its index, which a rename does not change. It compares the index with a high bit

@@ -10,7 +10,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/nftables"
+
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/network/nftable"
 )
 
 // RouterInterface is the name of the router's end.
@@ -24,12 +27,13 @@ const (
 
 // An Uplink is the connection of one router to the machine. Its methods must not be called concurrently.
 type Uplink struct {
-	name       string // of the machine's end
-	table      *ownedTable
-	dockerUser netmap.DockerUser
-	bind       netip.Addr
-	firewalls  firewallCache
-	lastSeen   sharedChanges
+	name         string // of the machine's end
+	table        *nftable.Table
+	tableContent *nftable.Batch // with which this process has last filled the table
+	dockerUser   netmap.DockerUser
+	bind         netip.Addr
+	firewalls    firewallCache
+	lastSeen     sharedChanges
 }
 
 // Create connects a router's network namespace to the machine. After an error nothing is left. A firewall that cannot
@@ -63,7 +67,7 @@ func (u *Uplink) connectRouter(router *os.File, rec *record) error {
 		return err
 	}
 	u.name = slot.interfaceName()
-	if u.table, err = newOwnedTable(u.name); err != nil {
+	if u.table, err = nftable.Create(nftables.TableFamilyIPv4, u.name); err != nil {
 		return err
 	}
 	if err := createPair(slot, router); err != nil {
@@ -75,8 +79,10 @@ func (u *Uplink) connectRouter(router *os.File, rec *record) error {
 // Adopt takes over the uplink of an earlier agent, which may have been another binary. It takes ownership of table, also
 // if it fails. It changes nothing: the first Restore replaces the earlier agent's rules.
 func Adopt(router, table *os.File) (*Uplink, error) {
-	owned, name, err := adoptOwnedTable(table)
+	var name string
+	owned, err := nftable.Adopt(nftables.TableFamilyIPv4, table)
 	if err == nil {
+		name, _ = tableName(owned.Name).splitParts()
 		err = checkPair(name, router)
 	}
 	if err != nil {
@@ -87,7 +93,7 @@ func Adopt(router, table *os.File) (*Uplink, error) {
 }
 
 // Table returns the netlink socket that owns the nftables table. The caller stores a copy in the keeper.
-func (u *Uplink) Table() *os.File { return u.table.socket }
+func (u *Uplink) Table() *os.File { return u.table.Socket }
 
 // SetDockerUser changes the setting for the next Restore.
 func (u *Uplink) SetDockerUser(setting netmap.DockerUser) {
@@ -135,7 +141,7 @@ func (u *Uplink) withRecord(timeout time.Duration, do func(*record) error) error
 // Close releases this process's descriptors, and changes nothing while another copy of the table's socket is open.
 func (u *Uplink) Close() {
 	if u.table != nil {
-		u.table.socket.Close()
+		u.table.Socket.Close()
 	}
 }
 
@@ -154,6 +160,6 @@ func (u *Uplink) removeLocked(rec *record) error {
 		return undoUnusedChanges(rec, tables)
 	}
 	// The table goes last, because it guards the machine until forwarding is off.
-	others := slices.DeleteFunc(tables, func(t tableName) bool { return t == u.table.name })
-	return errors.Join(undoUnusedChanges(rec, others), u.table.deleteTable())
+	others := slices.DeleteFunc(tables, func(t tableName) bool { return string(t) == u.table.Name })
+	return errors.Join(undoUnusedChanges(rec, others), u.table.Delete())
 }

@@ -18,7 +18,7 @@ const (
 	Scale         Code = "scale"          // a size that an operator has set
 	Labels        Code = "labels"         // a child must leave a node that lacks its labels
 	After         Code = "after"          // the tree will wait for another tree
-	Ports         Code = "ports"          // a port is missing, moves, or has an unsuitable number
+	Ports         Code = "ports"          // a port is missing, moves, closes, or has an unsuitable number
 	URLOpened     Code = "url_opened"     // a URL loses allow or basic_auth
 	PlainPassword Code = "plain_password" // a URL asks for a password without HTTPS
 	Hosts         Code = "hosts"          // a new host is shared, or gets certificates

@@ -13,7 +13,7 @@ const shopPage = "The shop has done"
 // TestPortsProxies: through each proxy the page loads at every node, without one failure, while the proxy
 // restarts and what is behind it moves and is killed.
 func TestPortsProxies(t *testing.T) {
-	for proxy, want := range map[string]string{"caddy": "for 127.66.0.1", "nginx": "for " + visitor, "haproxy": "for " + visitor} {
+	for proxy, want := range map[string]string{"caddy": "for 198.19.255.2", "nginx": "for " + visitor, "haproxy": "for " + visitor} {
 		t.Run(proxy, func(t *testing.T) {
 			s := newSite(t)
 			s.apply("shop")

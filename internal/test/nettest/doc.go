@@ -14,9 +14,10 @@
 //   - Redis Sentinel, Alertmanager and Erlang. Each forms a cluster by names alone, and survives a killed node.
 //   - A closed UDP port, a killed wireguard-go, and a rotation of the keys.
 //   - Names after a move, "ready: listening", "forward" and "network: host".
+//   - That only published ports are open to other machines, and which address their clients have.
 //   - 50 deploys beside a database, on disks that have the bytes or the inodes for four images.
 //   - That nothing is left after 1,000 restarts, and after a node has stopped or was killed.
 //
-// The tests need root, and the kernel's WireGuard or wireguard-go. "make test-ci" runs one short test. The others run only with
+// The tests need root, and the kernel's WireGuard or wireguard-go. "make test-ci" runs two short tests. The others run only with
 // SELFWARE_NETWORK=1, which "make test-network" sets.
 package nettest

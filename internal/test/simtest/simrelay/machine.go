@@ -163,11 +163,8 @@ func (n *network) Dial(ctx context.Context, _ netip.Addr, addr string) (net.Conn
 	return n.wide.Dial(ctx, addr)
 }
 
-func (n *network) DialProgram(ctx context.Context, port sockets.Port, published bool) (net.Conn, error) {
-	from := tree.Localhost
-	if published {
-		from = "127.66.0.1"
-	}
+func (n *network) DialProgram(ctx context.Context, port sockets.Port, origin relay.Origin) (net.Conn, error) {
+	from := map[relay.Origin]string{relay.FromCluster: tree.Localhost, relay.FromProxy: "127.66.0.1", relay.FromOutside: "198.19.255.2"}[origin]
 	return n.m.local(n.host(from).Dial(ctx, fmt.Sprint(tree.Localhost, ":", port.Number)))
 }
 

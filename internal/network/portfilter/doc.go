@@ -1,0 +1,18 @@
+// Package portfilter closes ports of a machine to all other machines, except the nodes of the cluster.
+//
+// Each node has an nftables table of its own, such as selfware_ports_4711, while it has ports to close. Package nftable
+// explains why that table survives agents and reloads of the firewall, and ends with the keeper. Package relay/control
+// chooses the ports, and the runner waits for them before it starts a child.
+//
+// # Guarantees
+//
+//   - A node without closed ports has no table, socket or timer.
+//   - Only [Filter.Run] talks to the kernel, so a slow transaction of another program never blocks the agent.
+//   - Replies to the machine's own connections pass, whatever their port, and so does all traffic that the machine forwards.
+//
+// # Faults and their outcome
+//
+//   - The agent exits: the table stays as it is. The next agent only adds to it until it calls [Filter.Replace].
+//   - The kernel refuses a change, or takes longer than five seconds: children start anyway, and [Filter.Notices] says why
+//     their ports are open. The change is tried again.
+package portfilter
