@@ -166,6 +166,7 @@ func TestSpecOf(t *testing.T) {
 	want.Writers = map[string][]claim.Writer{"shop/data": nil}
 	p.SignalsFirst, want.SignalsFirst = true, true
 	p.ComposeEnv, want.ComposeEnv = true, true
+	p.EitherEnvFormat, want.EitherEnvFormat = true, true
 	p.Container, want.Container = &tree.Container{HostNetwork: true}, &oci.Container{HostNetwork: true}
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}
 	listens := []sockets.Port{{Network: "tcp", Number: 1}, {Network: "udp", Number: 1}, {Network: "tcp", Number: 2}}

@@ -157,6 +157,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if err != nil {
 		return apitype.Plan{}, 0, err
 	}
+	formatNotes := s.settleEnvFormats(old, next)
 	changes := spec.Diff(old, next)
 	if changes == nil {
 		changes = []spec.Change{}
@@ -170,6 +171,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 		notes,
 		applynote.WithCode(applynote.Encrypted, valueNotes...),
 		applynote.WithCode(applynote.Defaults, serviceRuleNotes(old)...),
+		formatNotes,
 		applynote.WithCode(applynote.Change, spec.Reasons(changes)...),
 		applynote.WithCode(applynote.Scale, s.scaleNotes(next)...),
 		applynote.WithCode(applynote.Labels, s.labelMismatchNotes(next.Name)...),

@@ -102,7 +102,7 @@ func (r *Runner) findReaperFiles(s *Spec, image *oci.Image) []*os.File {
 		return nil
 	}
 	if len(files) > 1 { // the machine's loader would load these libraries of the image
-		if preloaded, _ := image.ReadFile("/etc/ld.so.preload", maxEnvFileSize); len(preloaded) > 0 {
+		if preloaded, _ := image.ReadFile("/etc/ld.so.preload", 1<<20); len(preloaded) > 0 {
 			return nil
 		}
 	}

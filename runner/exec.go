@@ -125,7 +125,7 @@ func (p *proc) hasNewContainer() bool {
 func execSpec(child *Spec, command execstream.Command) *Spec {
 	s := specForCommand(child, command.Argv)
 	s.Secrets, s.Container = Secrets{}, child.Container.ForCommand(child.Key, true)
-	s.Env = slices.Clone(s.Env)
+	s.Env, s.followsStart = slices.Clone(s.Env), !command.NewContainer
 	if command.User != "" {
 		s.User, s.Group = command.User, command.Group
 	}

@@ -109,7 +109,7 @@ func describeNonProgram(head []byte) string {
 	switch {
 	case len(head) == 0:
 		return "the file is empty"
-	case begins(byteOrderMark):
+	case begins("\ufeff"):
 		return "it begins with a byte-order mark (BOM), where #! must be: save it as UTF-8 without one"
 	case textutil.IsUTF16(head):
 		return "it is in UTF-16: save it as UTF-8 without a byte-order mark (BOM)"

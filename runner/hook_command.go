@@ -54,7 +54,7 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 	h := p.hooks
 	s := *specForCommand(h.Spec, hook.Argv)
 	s.Log.Source = string(h.Name)
-	s.Tail = true
+	s.Tail, s.followsStart = true, h.Name != beforeStart
 	s.Env = slices.Concat(s.Env, h.ExitEnv)
 	if hook.Privileged {
 		s.privilegedFor = account{s.User, s.Group}

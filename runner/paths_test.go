@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/treefile/envfile"
 )
 
 // Users without an account: the user of the child, and one who deploys.
@@ -110,7 +111,7 @@ func TestEnvFileBehindLinks(t *testing.T) {
 		"private", "linked", "closed/public", "app/private", "by-root", "unpacked", "app/by-root", "app/to-own", "app/to-public", "deploy/to-own",
 		"deploy/hard",
 	} {
-		if env, err := readEnvFile(childCred, s.at(name), parseEnv); err != nil || !slices.Equal(env, []string{"A=1"}) {
+		if env, err := readEnvFile(childCred, s.at(name), envfile.ParsePlain); err != nil || !slices.Equal(env, []string{"A=1"}) {
 			t.Errorf("%s: got %q, %v; want it read", name, env, err)
 		}
 	}
@@ -118,11 +119,11 @@ func TestEnvFileBehindLinks(t *testing.T) {
 		"app/to-private", "app/to-closed/public", "app/to-closed/own", "app/to-closed/missing", "app/up/private", "app/to-link", "app/to-deployer",
 		"to-planted", "sticky/to-private", "deploy/to-private", "app/hard", "app/to-descriptor", "app/loop",
 	} {
-		if env, err := readEnvFile(childCred, s.at(name), parseEnv); err == nil || !strings.Contains(strings.ReplaceAll(err.Error(), s.at(name), ""), " link") {
+		if env, err := readEnvFile(childCred, s.at(name), envfile.ParsePlain); err == nil || !strings.Contains(strings.ReplaceAll(err.Error(), s.at(name), ""), " link") {
 			t.Errorf("%s: got %q, %v; want an error about the link", name, env, err)
 		}
 	}
-	if _, err := readEnvFile(nil, s.at("app/to-private"), parseEnv); err != nil {
+	if _, err := readEnvFile(nil, s.at("app/to-private"), envfile.ParsePlain); err != nil {
 		t.Errorf("a child that runs as root may read every file: %v", err)
 	}
 }

@@ -17,42 +17,45 @@ const (
 // specInheritance has a row for each field of Spec. commandSpec must follow the first column. specForChecks and
 // execProbeSpec together must follow the second.
 var specInheritance = map[string]struct{ hook, probe inheritance }{
-	"Key":           {inherited, cleared},
-	"Name":          {inherited, inherited},
-	"Argv":          {replaced, replaced},
-	"Env":           {inherited, inherited},
-	"EnvFile":       {inherited, inherited},
-	"Dir":           {inherited, inherited},
-	"MoreEnvFiles":  {inherited, inherited},
-	"ComposeEnv":    {inherited, inherited},
-	"EnvInherit":    {inherited, inherited},
-	"Resources":     {inherited, cleared},
-	"User":          {inherited, inherited},
-	"Group":         {inherited, inherited},
-	"Umask":         {inherited, cleared},
-	"Limits":        {inherited, cleared},
-	"Sandbox":       {inherited, inherited},
-	"Secrets":       {inherited, replaced},
-	"Folders":       {inherited, inherited},
-	"Container":     {replaced, replaced},
-	"Log":           {replaced, cleared},
-	"StopSignal":    {cleared, cleared},
-	"SignalsFirst":  {cleared, cleared},
-	"Grace":         {inherited, cleared},
-	"PIDFile":       {cleared, cleared},
-	"NotifySocket":  {cleared, cleared},
-	"Memo":          {inherited, cleared},
-	"Exclusive":     {inherited, inherited},
-	"LeaseOnly":     {inherited, cleared}, // it is about the network, which a probe shares with its child
-	"Notify":        {cleared, cleared},
-	"Tail":          {inherited, cleared}, // a hook has it even if its child does not
-	"MinUptime":     {cleared, cleared},
-	"Probe":         {cleared, cleared},
-	"Readiness":     {cleared, cleared},
-	"Liveness":      {cleared, cleared},
-	"ProxyPorts":    {inherited, cleared}, // only network checks use it
-	"Hooks":         {cleared, cleared},
-	"privilegedFor": {cleared, cleared}, // only a privileged hook has it
+	"Key":             {inherited, cleared},
+	"Name":            {inherited, inherited},
+	"Argv":            {replaced, replaced},
+	"Env":             {inherited, inherited},
+	"EnvFile":         {inherited, inherited},
+	"Dir":             {inherited, inherited},
+	"MoreEnvFiles":    {inherited, inherited},
+	"ComposeEnv":      {inherited, inherited},
+	"EitherEnvFormat": {inherited, inherited},
+	"followsStart":    {cleared, replaced}, // for the hook before_start
+	"EnvInherit":      {inherited, inherited},
+	"Resources":       {inherited, cleared},
+	"User":            {inherited, inherited},
+	"Group":           {inherited, inherited},
+	"Umask":           {inherited, cleared},
+	"Limits":          {inherited, cleared},
+	"Sandbox":         {inherited, inherited},
+	"Secrets":         {inherited, replaced},
+	"Folders":         {inherited, inherited},
+	"Writers":         {inherited, cleared},
+	"Container":       {replaced, replaced},
+	"Log":             {replaced, cleared},
+	"StopSignal":      {cleared, cleared},
+	"SignalsFirst":    {cleared, cleared},
+	"Grace":           {inherited, cleared},
+	"PIDFile":         {cleared, cleared},
+	"NotifySocket":    {cleared, cleared},
+	"Memo":            {inherited, cleared},
+	"Exclusive":       {inherited, inherited},
+	"LeaseOnly":       {inherited, cleared}, // it is about the network, which a probe shares with its child
+	"Notify":          {cleared, cleared},
+	"Tail":            {inherited, cleared}, // a hook has it even if its child does not
+	"MinUptime":       {cleared, cleared},
+	"Probe":           {cleared, cleared},
+	"Readiness":       {cleared, cleared},
+	"Liveness":        {cleared, cleared},
+	"ProxyPorts":      {inherited, cleared}, // only network checks use it
+	"Hooks":           {cleared, cleared},
+	"privilegedFor":   {cleared, cleared}, // only a privileged hook has it
 }
 
 func TestHooksAndProbesInheritWhatIsListed(t *testing.T) {

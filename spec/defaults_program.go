@@ -37,7 +37,7 @@ func expandEntry() entry[draft] {
 func envFormatEntry() entry[draft] {
 	return bind(entry[draft]{name: "env_format", workerOnly: true, restarts: true, field: "Program.ComposeEnv", examples: []any{formatCompose},
 		doc: "Syntax of the files in `env_file`. `compose` is that of Docker Compose, with `${NAME}` and comments after values. `plain` expands nothing. " +
-			"The default is `compose`."},
+			"Without this key, a value that depends on the format is refused, and a child that is already deployed keeps its format."},
 		enumKind(formatPlain, formatCompose), "", func(d *draft) *string { return &d.envFormat })
 }
 
@@ -73,7 +73,9 @@ func (c *checker) resolveProgramKeys(d *draft) {
 	if d.sup != nil {
 		return
 	}
-	d.program.ComposeEnv = len(d.envFiles) > 0 && d.templateOrSelf().envFormat != formatPlain
+	if format := d.templateOrSelf().envFormat; len(d.envFiles) > 0 {
+		d.program.ComposeEnv, d.program.EitherEnvFormat = format == formatCompose, format == ""
+	}
 	switch age := logAgeOf(&d.program); {
 	case age == logAgeNever:
 		d.program.Log = d.program.Log.WithMaxAge(0)
@@ -175,8 +177,11 @@ func (d *draft) setProgramKeys() {
 	if d.program.ExpandEnv {
 		d.expand = expandEnv
 	}
-	if d.program.ComposeEnv {
+	switch {
+	case d.program.ComposeEnv:
 		d.envFormat = formatCompose
+	case len(d.envFiles) > 0 && !d.program.EitherEnvFormat:
+		d.envFormat = formatPlain
 	}
 }
 
@@ -191,12 +196,9 @@ func omitProgramDefaults(children []*draft) {
 		d := child.templateOrSelf()
 		p := d.program
 		setEnv(&p, d.env)
-		d.expand, d.envFormat = "", ""
+		d.expand = ""
 		if !p.ExpandEnv && expand.Matters(&p) {
 			d.expand = expandPorts
-		}
-		if !p.ComposeEnv && len(d.envFiles) > 0 {
-			d.envFormat = formatPlain
 		}
 		switch age := logAgeOf(&p); {
 		case age == tree.DefaultLogAge:

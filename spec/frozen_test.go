@@ -50,6 +50,7 @@ func TestFilesOfReleases(t *testing.T) {
 		if err != nil || !stored.HasServiceRules() {
 			return
 		}
+		s.KeepEnvFormats(&stored) // as an apply does
 		got, err := json.Marshal(s)
 		if err != nil {
 			t.Fatal(err)

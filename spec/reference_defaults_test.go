@@ -21,7 +21,7 @@ type lateDefault struct {
 
 const (
 	keyOfTree  = "children: [{id: a, run: ./a}], %s"
-	keyOfChild = "children: [{id: a, run: ./a $(NAME), env: {NAME: x}, env_file: /a.env, replicas: 2, %s}]"
+	keyOfChild = "children: [{id: a, run: ./a $(NAME), env: {NAME: x}, replicas: 2, %s}]"
 	keyOfLog   = "children: [{id: a, run: ./a, log: {keep: 5, %s}}]"
 )
 
@@ -32,7 +32,6 @@ var lateDefaults = map[keyPlace]lateDefault{
 	{"Restarts", "on_exhausted"}:       {"{retry_after: 30s, max: 5m}", "escalate", true, keyOfChild},
 	{"Restarts", "move_after"}:         {"3", "0", true, keyOfChild},
 	{"Process", "expand"}:              {"env", "ports", false, keyOfChild},
-	{"Process", "env_format"}:          {"compose", "plain", false, keyOfChild},
 	{"update", "order"}:                {"start_first", "stop_first", true, ""},
 	{"port", "drain"}:                  {"5s", "100ms", false, ""},
 	{"log", "max_age"}:                 {"720h", "never", false, keyOfLog},
@@ -51,7 +50,6 @@ var sentencesAboutDefaults = []string{
 	"The default is `{}`.",
 	"The default is true.",
 	"The default is `env`.",
-	"The default is `compose`.",
 	"The default is 5s.",
 	"The default is 720h (30 days).",
 }

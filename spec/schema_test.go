@@ -28,7 +28,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, exponentialTable)
 	collect(byKeys, retryTable)
 	byKeys["Spec.RetryMax"] = true // on_exhausted sets it too
-	byKeys["Spec.Edition"] = true // every file sets it
+	byKeys["Spec.Edition"] = true  // every file sets it
 	collect(byKeys, supervisorTable)
 	collect(byKeys, logTable)
 	collect(byKeys, portTable)
@@ -49,7 +49,8 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, livenessTable)
 	collect(byKeys, ulimitTable)
 	collect(byKeys, resourcesTable)
-	byKeys["Program.MoreEnvFiles"] = true // env_file sets it too
+	byKeys["Program.MoreEnvFiles"] = true    // env_file sets it too
+	byKeys["Program.EitherEnvFormat"] = true // env_file without env_format
 	collect(byKeys, updateTable)
 	collect(byKeys, envValueTable)
 	byKeys["StartCondition.ID"], byKeys["StartCondition.Until"] = true, true // in starts_after

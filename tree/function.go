@@ -65,7 +65,7 @@ func (p *Program) processOnlySetting() string {
 	switch {
 	case len(p.EnvFiles()) > 0:
 		return "env_file"
-	case p.ComposeEnv:
+	case p.ComposeEnv, p.EitherEnvFormat:
 		return "env_format"
 	case len(p.EnvInherit) > 0:
 		return "env_inherit"

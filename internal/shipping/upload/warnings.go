@@ -17,7 +17,8 @@ import (
 
 // LocalWarnings returns a warning for each path in the `files` and `mounts` of a tree, and for each image, that apply could
 // not use now, usually because a file does not exist. It adds apply's warnings about the programs in the other paths,
-// and its refusals of private files. treePath is as File.Path. It hashes and downloads nothing, and needs no cluster.
+// and its refusals of private files and env files. treePath is as File.Path.
+// It hashes and downloads nothing, and needs no cluster.
 func LocalWarnings(ctx context.Context, treePath string, s tree.Spec) (warnings []string) {
 	t := &treeFile{uses: appendUses(nil, s.Name, s.Children)}
 	listed := make(map[sourceKey]*localFolder) // nil if the path cannot be used
@@ -37,6 +38,9 @@ func LocalWarnings(ctx context.Context, treePath string, s tree.Spec) (warnings 
 	}
 	for _, err := range t.checkPrivateFiles(ctx) {
 		warnings = append(warnings, err.Error())
+	}
+	for _, f := range t.listUnclearEnvFiles() {
+		warnings = append(warnings, f.err.Error())
 	}
 	for _, u := range appendImageUses(nil, s.Name, s.Children) {
 		c := u.child.Program.Container

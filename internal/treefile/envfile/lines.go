@@ -1,4 +1,4 @@
-package runner
+package envfile
 
 import (
 	"errors"
@@ -10,6 +10,8 @@ import (
 )
 
 // This file decides where the lines of an env file end, for both formats.
+
+const byteOrderMark = "\ufeff"
 
 var (
 	// quotedAssignment matches a line whose whole value is in quotes.

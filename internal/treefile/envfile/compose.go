@@ -1,4 +1,4 @@
-package runner
+package envfile
 
 import (
 	"fmt"
@@ -7,10 +7,10 @@ import (
 	"github.com/selfware/selfware/internal/compose/composeenv"
 )
 
-// parseComposeEnv returns the KEY=VALUE entries of a file in the syntax of Docker Compose. A value may
+// ParseCompose returns the KEY=VALUE entries of a file in the syntax of Docker Compose. A value may
 // refer to earlier lines, to the variables in earlier, and to those in overrides, which take precedence.
 // A name without a value leaves that variable as it is.
-func parseComposeEnv(data []byte, earlier, overrides []string) (env []string, err error) {
+func ParseCompose(data []byte, earlier, overrides []string) (env []string, err error) {
 	text, err := decodeEnvFile(data)
 	if err != nil {
 		return nil, err

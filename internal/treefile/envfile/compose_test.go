@@ -1,4 +1,4 @@
-package runner
+package envfile
 
 import (
 	"strings"
@@ -12,8 +12,8 @@ func TestComposeEnvValues(t *testing.T) {
 		"A=$HOME/${HOME}$NONE": "/h//h", "A=pa$$word 5$ $(x)": "pa$word 5$ $(x)", "B=1\nA=$B": "1", "FIXED=2\nA=$FIXED": "env", "A=1\nA\n# A=2": "1",
 		"A=${EMPTY:-x}${EMPTY-y}${NONE-z}": "xz", "A=${EMPTY:+x}${EMPTY+y}${NONE+z}": "y", "A=${NONE:-${HOME:?}}${EMPTY?}": "/h",
 	} {
-		env, err := parseComposeEnv([]byte(text), []string{"HOME=/h", "EMPTY="}, []string{"FIXED=env"})
-		if got := getEnv(mergeEnv(env), "A"); err != nil || got != want {
+		env, err := ParseCompose([]byte(text), []string{"HOME=/h", "EMPTY="}, []string{"FIXED=env"})
+		if got, _ := lookUpIn(env)("A"); err != nil || got != want {
 			t.Errorf("%q gives %q, want %q: %v", text, got, want, err)
 		}
 	}
@@ -24,9 +24,20 @@ func TestComposeEnvErrorsDoNotQuoteTheFile(t *testing.T) {
 		`A="hidden`, `A="hidden\`, `A="hidden" x`, "hidden word=1", "=hidden", "A=${hidden", "A=${hidden:?hidden}", "A=${hidden/x}", "A=${}", "A=hidden\x00",
 		"A=" + strings.Repeat("${hidden:-", 20) + strings.Repeat("}", 20), "A=" + strings.Repeat("$BIG", 2000),
 	} {
-		_, err := parseComposeEnv([]byte("# first\n"+text), []string{"BIG=" + strings.Repeat("x", 1000)}, nil)
+		_, err := ParseCompose([]byte("# first\n"+text), []string{"BIG=" + strings.Repeat("x", 1000)}, nil)
 		if err == nil || !strings.HasPrefix(err.Error(), "line 2: ") || strings.Contains(err.Error(), "hidden") {
 			t.Errorf("%.40q: %v", text, err)
 		}
+	}
+}
+
+func TestComposeFormatRefusesContinuedLines(t *testing.T) {
+	_, err := ParseCompose([]byte("A=1\rB=--heap=1g \\\r  --threads=4"), nil, nil)
+	if err == nil || !strings.HasPrefix(err.Error(), "line 2: a backslash cannot continue") {
+		t.Errorf("got %v", err)
+	}
+	env, err := ParseCompose([]byte("A=C:\\\rB=2"), nil, nil)
+	if got := strings.Join(env, "|"); err != nil || got != `A=C:\|B=2` {
+		t.Errorf("got %s, %v", got, err)
 	}
 }
