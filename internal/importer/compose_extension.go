@@ -29,7 +29,7 @@ var (
 	// siteKeys are the keys of a port that may stand directly in x-selfware.
 	siteKeys = strings.Fields("url redirect_from strip_path certificate allow basic_auth response_timeout http2")
 	// structuralKeys would change which children the tree has.
-	structuralKeys = strings.Fields("id name edition children supervisor pool func")
+	structuralKeys = strings.Fields("id name children supervisor pool func")
 )
 
 // extension returns the service's x-selfware, which is null unless the project is converted for apply.

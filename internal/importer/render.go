@@ -98,7 +98,6 @@ func (p *treeWriter) suggestBackup(indent int, c *child) {
 func (d *draft) render() *treeWriter {
 	p, policy := new(treeWriter), restartPolicyFor(d.children...)
 	p.writeNotes(0, d.notes)
-	p.writeLine(0, "edition: 2", nil)
 	p.writeLine(0, "name: "+yamlQuote(d.name), nil)
 	if d.hasStages {
 		p.writeLine(0, "strategy: rest_for_one # each stage starts when the stage before it is up; a child that crashes restarts alone", nil)
