@@ -25,6 +25,9 @@ func WarnOfDatabaseOnHostNetwork(child string, p *tree.Program, setting string) 
 	if !found || !containerOf(p).HostNetwork || mayListenOnlyOnLoopback(p) {
 		return nil
 	}
+	if usualPort != 0 && slices.ContainsFunc(p.Ports, func(port tree.Port) bool { return port.Listen == usualPort }) {
+		return nil // the node closes a declared port
+	}
 	port := "its port"
 	if usualPort != 0 {
 		port += fmt.Sprintf(" (usually %d)", usualPort)
