@@ -38,7 +38,7 @@ func TestFileOfTreeWithEarlierDefaultsRestartsNothing(t *testing.T) {
 // putFile applies a file as it is, like the client of version 0.8.
 func putFile(t *testing.T, w *world, by, file string) (status int, body string) {
 	t.Helper()
-	res := get(t, http.MethodPut, "http://"+w.nodes[1].addr+"/v1/trees/shop", file, header(apitype.HeaderBy, by))
+	res := w.nodes[1].getAsRoot(t, http.MethodPut, "/v1/trees/shop", file, header(apitype.HeaderBy, by))
 	return res.StatusCode, read(t, res)
 }
 

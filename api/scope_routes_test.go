@@ -16,6 +16,7 @@ import (
 func TestEveryWayToChangeOneTreeChecksItsKeys(t *testing.T) {
 	w, ask := twoTrees(t, access.Grant{Role: access.Admin, As: "shop"})
 	const plain = `name: shop
+update: none
 children:
   - {id: job, run: a, user: shop, schedule: manual}
   - {id: pool, pool: {max: 3, template: {run: a, user: shop}}}

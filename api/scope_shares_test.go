@@ -17,7 +17,7 @@ import (
 )
 
 func shopWithVolumes(replicas int, volume string) string {
-	return fmt.Sprintf("name: shop\nchildren: [{id: db, run: a, user: shop, replicas: %d, volumes: [%s]}]", replicas, volume)
+	return fmt.Sprintf("name: shop\nupdate: none\nchildren: [{id: db, run: a, user: shop, replicas: %d, volumes: [%s]}]", replicas, volume)
 }
 
 // grantShop closes the API, and returns a function that sends requests with a token for the tree shop.
