@@ -75,11 +75,18 @@ func TestForgottenEventsAreGone(t *testing.T) {
 	if err.(*apitype.Problem).Status != http.StatusGone {
 		t.Errorf("status %d", err.(*apitype.Problem).Status)
 	}
-	err = c.Follow(t.Context(), "0", func(apitype.Event) error { return nil })
+	err = c.Follow(t.Context(), "1", func(apitype.Event) error { return nil })
 	wantCode(t, err, apitype.CodeGone, "history begins")
-	events := must(c.Events(t.Context(), fmt.Sprint(begins-1), 10))(t)
-	if len(events) != 10 || events[0].Index != begins {
-		t.Errorf("events %q, want from %d", places(events), begins)
+	for _, since := range []string{fmt.Sprint(begins - 1), "0"} {
+		events := must(c.Events(t.Context(), since, 10))(t)
+		if len(events) != 10 || events[0].Index != begins {
+			t.Errorf("since %s: events %q, want from %d", since, places(events), begins)
+		}
+		var first apitype.Event
+		err := c.Follow(t.Context(), since, func(e apitype.Event) error { first = e; return io.ErrShortBuffer })
+		if first.Index != begins {
+			t.Errorf("since %s: the stream begins at %d (%v), want %d", since, first.Index, err, begins)
+		}
 	}
 }
 
