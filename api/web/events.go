@@ -173,8 +173,23 @@ func (p *page) latestEvents(key, name string) eventList {
 	return eventList{Events: list, Links: []link{{Text: "The timeline of " + name, URL: withQuery(timePath, key, name)}}}
 }
 
-// lastHourChart returns the chart at the bottom of the home page.
-func (p *page) lastHourChart() chart {
+// describeCountedPeriod says how far back the pages can count crashes: "hour", or less if older events have been dropped.
+func (p *page) describeCountedPeriod() string {
+	if oldest, isComplete := p.v.Records(0, -1, 1); !isComplete && len(oldest) > 0 {
+		if age := p.list.Now.Sub(time.UnixMilli(oldest[0].Wall)); age < time.Hour {
+			return view.Span(age.Truncate(time.Second))
+		}
+	}
+	return "hour"
+}
+
+// hourChart is the chart at the bottom of the home page. Period is the result of describeCountedPeriod.
+type hourChart struct {
+	chart
+	Period string
+}
+
+func (p *page) lastHourChart() hourChart {
 	from := p.list.Now.Add(-time.Hour)
 	var l lane
 	for r := range p.recordsSince(from) {
@@ -199,7 +214,7 @@ func (p *page) lastHourChart() chart {
 			free = begins - 1
 		}
 	}
-	return chart{Ticks: axisTicks(from, p.list.Now, 100), Lanes: []lane{l}}
+	return hourChart{chart{Ticks: axisTicks(from, p.list.Now, 100), Lanes: []lane{l}}, p.describeCountedPeriod()}
 }
 
 // buildTimelinePage builds the page of all stored events.

@@ -45,3 +45,20 @@ func TestStoppedNodeIsNotAmongTheCrashes(t *testing.T) {
 		page.says(http.StatusOK, "Crashes and lost nodes", want)
 	}
 }
+
+func TestCrashesAreCountedOnlyForTheTimeWhoseEventsAreKept(t *testing.T) {
+	c := webtest.New(t, nil, webtest.Pay)
+	for _, page := range []string{"/ui/", "/ui/trees"} {
+		fetch(t, c.Serve(webtest.Operator)+page, nil).says(http.StatusOK, "in the last hour")
+	}
+	for range fsm.MaxRecords/2 + 1 {
+		c.Verb("pause", "pay", "")
+		c.Verb("resume", "pay", "")
+	}
+	c.Pass(10*time.Minute + 30*time.Second)
+	for _, page := range []string{"/ui/", "/ui/trees"} {
+		fetch(t, c.Serve(webtest.Operator)+page, nil).says(http.StatusOK, "in the last 10 min", "!in the last hour")
+	}
+	c.Pass(time.Hour)
+	fetch(t, c.Serve(webtest.Operator)+"/ui/", nil).says(http.StatusOK, "no crashes in the last hour")
+}

@@ -30,7 +30,7 @@ q  Ctrl-C      quit; Ctrl-Z suspends, Ctrl-L redraws
 ✖ critical: it will not fix itself   ▲ warning   · info
 CPU is in cores. RESTARTS 2/5 means 2 restarts of a limit of 5.
 REV is the revision; "old" means that an update has yet to replace it.
-PER-HOUR counts the restarts and moves of the last hour.`
+PER-HOUR counts the restarts and moves of the last hour, as far as their events are kept.`
 
 var margin = span{" ", plain}
 
