@@ -2,6 +2,7 @@ package view
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -39,12 +40,15 @@ type simulation struct {
 	m       *fsm.Machine
 	decider *decide.Decider
 	now     time.Duration
-	updates string // the tree whose update timers are fast-forwarded
 	round   int
-	// plans is true if the command can plan restarts or moves, so their timers are fast-forwarded too. takesTurns is
-	// true if a worker has had to wait for its turn.
-	plans, takesTurns bool
-	extras            map[string]bool // paths of the extra instances that have started
+	// tree is the tree of the command, or "" for a node. Only its timers are fast-forwarded: those of its update if updates is
+	// true, and those of its restarts and moves if plans is true.
+	tree           string
+	updates, plans bool
+	// skipped has the times to which the clock was fast-forwarded. toSkip makes a simulation without a command do the same.
+	skipped, toSkip []time.Duration
+	takesTurns      bool            // a worker has had to wait for its turn
+	extras          map[string]bool // paths of the extra instances that have started
 
 	moves            []fsm.Transfer // of volumes, begun by the command
 	staysWithVolumes bool           // a child with volumes keeps running on the drained node
@@ -61,27 +65,38 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 	if err != nil {
 		return nil, err
 	}
-	r, err := newSimulation(m, state, now)
-	if err == nil {
-		err = r.runUntilSettled()
+	simulateWithout := func(toSkip []time.Duration) (*simulation, error) {
+		r, err := newSimulation(m, state, now)
+		if err != nil {
+			return nil, err
+		}
+		r.toSkip = toSkip
+		return r, r.runUntilSettled()
 	}
+	r, err := simulateWithout(nil)
 	if err != nil {
 		return nil, err
 	}
-	anyway := make(map[step]bool)
-	for _, s := range r.steps {
-		anyway[s.comparisonKey()] = true
-	}
+	underWay, meanwhile := r.steps, r.steps
 	r.steps = nil
 	if r.round > 0 { // the copy has changed
 		if r, err = newSimulation(m, state, now); err != nil {
 			return nil, err
 		}
 	}
+	var isTarget func(path string) bool
+	r.m.View(func(v fsm.View) { isTarget = matchTargets(v, cmd) })
 	if err := r.runCommand(cmd); err != nil {
 		return nil, err
 	}
-	r.steps = slices.DeleteFunc(r.steps, func(s step) bool { return anyway[s.comparisonKey()] })
+	if len(r.skipped) > 0 {
+		later, err := simulateWithout(r.skipped)
+		if err != nil {
+			return nil, err
+		}
+		meanwhile = later.steps
+	}
+	r.dropOtherSteps(isTarget, underWay, meanwhile)
 	if cmd.Type == fsm.TypeDrain && cmd.Node.On {
 		r.m.View(func(v fsm.View) {
 			r.addStayingSteps(v, cmd.Node.ID)
@@ -90,6 +105,40 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 	}
 	r.m.View(r.addFailedMoveSteps)
 	return r, nil
+}
+
+// matchTargets returns a function that reports whether a command names a child, or the node that the child is on.
+func matchTargets(v fsm.View, cmd fsm.Command) func(path string) bool {
+	switch {
+	case cmd.Verb != nil:
+		return func(path string) bool { return isAtOrBelow(cmd.Verb.Path, path) }
+	case cmd.Scale != nil:
+		return func(path string) bool { return isAtOrBelow(cmd.Scale.Path, path) }
+	case cmd.Node != nil:
+		nodeOf := maps.Clone(v.Where())
+		return func(path string) bool { return nodeOf[path] == cmd.Node.ID }
+	}
+	return func(string) bool { return false }
+}
+
+// dropOtherSteps removes the steps that happen without the command: underWay at once, and meanwhile in all the time that r
+// has skipped. A target loses only the first kind, because the command may take over its later steps, as a rollback does.
+func (r *simulation) dropOtherSteps(isTarget func(path string) bool, underWay, meanwhile []step) {
+	isUnderWay, counts := make(map[step]bool), make(map[Step]int)
+	for _, s := range underWay {
+		isUnderWay[s.comparisonKey()] = true
+	}
+	for _, s := range meanwhile { // without the epochs, which differ for later runs
+		counts[s.comparisonKey().Step]++
+	}
+	r.steps = slices.DeleteFunc(r.steps, func(s step) bool {
+		key := s.comparisonKey()
+		if isTarget(s.Path) {
+			return isUnderWay[key]
+		}
+		counts[key.Step]--
+		return counts[key.Step] >= 0
+	})
 }
 
 // newSimulation returns a simulation that begins with state, a snapshot of original.
@@ -112,8 +161,8 @@ func newSimulation(original *fsm.Machine, state []byte, now time.Duration) (*sim
 }
 
 func (r *simulation) runCommand(cmd fsm.Command) error {
-	if cmd.Verb != nil && strings.HasPrefix(cmd.Verb.Verb, fsm.VerbRollout) {
-		r.updates = tree.TreeName(cmd.Verb.Path)
+	if cmd.Verb != nil {
+		r.tree, r.updates = tree.TreeName(cmd.Verb.Path), strings.HasPrefix(cmd.Verb.Verb, fsm.VerbRollout)
 	}
 	r.plans = cmd.Type == fsm.TypeDrain || cmd.Verb != nil && (cmd.Verb.Verb == "restart" || cmd.Verb.Verb == "move")
 	results, err := r.applyEntry([]fsm.Command{cmd})
@@ -225,8 +274,12 @@ func (r *simulation) simulateLeader(v fsm.View) []fsm.Command {
 		return slices.DeleteFunc(r.decider.Next(v, r.now, seen), func(c fsm.Command) bool { return c.Evict != nil && c.Evict.Cause == tree.CauseRebalance })
 	}
 	cmds := next()
+	for len(cmds) == 0 && len(r.toSkip) > 0 {
+		r.now, r.toSkip = r.toSkip[0], r.toSkip[1:]
+		cmds = next()
+	}
 	if at, ok := r.nextTimer(v); ok && len(cmds) == 0 {
-		r.now = at
+		r.now, r.skipped = at, append(r.skipped, at)
 		return next()
 	}
 	return cmds
@@ -236,7 +289,8 @@ func (r *simulation) simulateLeader(v fsm.View) []fsm.Command {
 func (r *simulation) nextTimer(v fsm.View) (next time.Duration, found bool) {
 	for _, name := range v.Timed() {
 		t := v.Tree(name)
-		if name != r.updates && !(r.plans && len(t.Planned()) > 0) {
+		isAwaited := r.updates || r.plans && len(t.Planned()) > 0
+		if !isAwaited || r.tree != "" && name != r.tree {
 			continue
 		}
 		if at, ok := t.NextAt(); ok && at > r.now && (!found || at < next) {
