@@ -1,15 +1,48 @@
 package api
 
 import (
+	"slices"
+
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
 	"github.com/selfware/selfware/view"
 )
 
-// nodeNames maps node ids to names.
+// nodeNames maps node ids to names. For a caller with rights for one tree, it also hides the paths of other trees.
 type nodeNames view.Names
 
 func nodeNamesOf(v fsm.View) nodeNames { return nodeNames(view.NamesOf(v)) }
+
+// namesFor returns the names for a caller with rights for onlyTree, or for all trees if that is "".
+func namesFor(v fsm.View, onlyTree string) nodeNames { return nodeNames(view.NamesFor(v, onlyTree)) }
+
+// hideOtherPaths returns a sentence as a caller with rights for onlyTree may read it.
+func (s *Server) hideOtherPaths(onlyTree, sentence string) string {
+	if onlyTree != "" {
+		s.cfg.Cluster.Machine().View(func(v fsm.View) { sentence = namesFor(v, onlyTree).replaceIDs(sentence) })
+	}
+	return sentence
+}
+
+// hideOtherTrees replaces the names of the trees that the caller may not see.
+func (in *Asked) hideOtherTrees(names []string) []string {
+	for i, name := range names {
+		if !in.mayShow(name) {
+			names[i] = view.OtherTree
+		}
+	}
+	return slices.Compact(names)
+}
+
+// hideCycle replaces the refusal of a cycle in `after` for a caller with rights for one tree, because it lists whole trees.
+func hideCycle(onlyTree string, err error) error {
+	const id = "tree.circle"
+	if onlyTree == "" || err == nil || message.Of(err).ID() != id {
+		return err
+	}
+	return message.Refuse(tree.ErrRefused, id, message.Plain(onlyTree+" comes after a tree that waits for it"))
+}
 
 func (s *Server) currentNodeNames() (n nodeNames) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { n = nodeNamesOf(v) })
@@ -24,7 +57,7 @@ func (n nodeNames) replaceIDs(sentence string) string { return view.Names(n).Tex
 func (n nodeNames) inDecision(d tree.Decision) tree.Decision {
 	d.Node = n.nameOf(d.Node)
 	d.Sentence = n.replaceIDs(d.Sentence)
-	d.Cause.Path = n.nameOf(d.Cause.Path)
+	d.Cause.Path = n.replaceIDs(d.Cause.Path)
 	d.Cause.Detail = n.replaceIDs(d.Cause.Detail)
 	return d
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestNamesInSentences(t *testing.T) {
-	n := nodeNames{"K7QID": "n1", "XYZ_2-a": "n2"}
+	n := nodeNames{Nodes: map[string]string{"K7QID": "n1", "XYZ_2-a": "n2"}}
 	for _, c := range []struct{ in, want string }{
 		{"", ""},
 		{"shop/a runs on K7QID (pid 3)", "shop/a runs on n1 (pid 3)"},
@@ -28,7 +28,7 @@ func TestNamesInSentences(t *testing.T) {
 }
 
 func TestNamesInDecisions(t *testing.T) {
-	n := nodeNames{"ID1": "n1", "ID2": "n2"}
+	n := nodeNames{Nodes: map[string]string{"ID1": "n1", "ID2": "n2"}}
 	history := []tree.Decision{{
 		Path: "shop/a", Node: "ID2", Sentence: "shop/a moves from ID1 to ID2",
 		Cause: tree.Cause{Kind: tree.CauseNodeLost, Path: "ID1", Detail: "ID1 was silent"},

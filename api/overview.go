@@ -201,7 +201,7 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	defer done()
 	p, err := view.DryRun(s.machineFor(s.stateWithoutLeader(Asked{Stale: true})), a, rights.Tree, s.ClusterTime())
 	if err != nil {
-		return p, s.toProblem(err)
+		return p, s.toProblemFor(rights.Tree, err)
 	}
 	return p, nil
 }

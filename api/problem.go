@@ -62,6 +62,16 @@ func (s *Server) toProblem(err error) *apitype.Problem {
 	return s.toProblemWithDefault(err, apitype.CodeInternal)
 }
 
+// toProblemFor is like toProblem, for a caller with rights for onlyTree. A Problem was written for its caller, and the
+// mistakes in a file quote only that file.
+func (s *Server) toProblemFor(onlyTree string, err error) *apitype.Problem {
+	p := s.toProblem(hideCycle(onlyTree, err))
+	if _, isProblem := errors.AsType[*apitype.Problem](err); !isProblem && p.Errors == nil {
+		p.Detail = s.hideOtherPaths(onlyTree, p.Detail)
+	}
+	return p
+}
+
 // toProblemWithDefault is like toProblem, but uses defaultCode for unknown errors.
 func (s *Server) toProblemWithDefault(err error, defaultCode string) *apitype.Problem {
 	var p *apitype.Problem

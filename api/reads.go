@@ -163,7 +163,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 		changes = []spec.Change{}
 	}
 	var notes []applynote.Note
-	refusal := s.predictRefusal(next, others)
+	refusal := s.predictRefusal(requestInfoOf(ctx).rights.Tree, next, others)
 	if refusal != "" {
 		notes = applynote.WithCode(applynote.Refusal, "an apply will be refused: "+strings.TrimPrefix(refusal, "refused: "))
 	}
@@ -174,8 +174,8 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 		formatNotes,
 		applynote.WithCode(applynote.Change, spec.Reasons(changes)...),
 		applynote.WithCode(applynote.Scale, s.scaleNotes(next)...),
-		applynote.WithCode(applynote.Labels, s.labelMismatchNotes(next.Name)...),
-		s.applyNotes(next, others),
+		applynote.WithCode(applynote.Labels, s.labelMismatchNotes(ctx, next.Name)...),
+		s.applyNotes(ctx, next, others),
 		applynote.WithCode(applynote.Schedule, scheduleNotes(next, changes, time.Now())...),
 		s.missingBackupNotes(*next),
 	)
@@ -192,14 +192,14 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	}, index, nil
 }
 
-// predictRefusal returns the error that applying the tree would get, or "".
-func (s *Server) predictRefusal(next *tree.Spec, others map[string]*tree.Spec) (refusal string) {
+// predictRefusal returns the error that applying the tree would get, or "". The caller has rights for onlyTree.
+func (s *Server) predictRefusal(onlyTree string, next *tree.Spec, others map[string]*tree.Spec) (refusal string) {
 	if err := checkFilesResolved(next); err != nil {
 		return "refused: " + err.Error()
 	}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		if err := cmp.Or(v.Refusal(next, others), decide.CheckPins(v, next)); err != nil {
-			refusal = err.Error()
+			refusal = namesFor(v, onlyTree).replaceIDs(hideCycle(onlyTree, err).Error())
 		}
 	})
 	if err := s.checkCertificatesOf(next); err != nil && refusal == "" {

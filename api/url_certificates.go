@@ -131,8 +131,7 @@ func hostsWithChangedSecret(current, next []site.Route) (hosts []string) {
 func refuseSharedHosts(scope string, hosts []string, all []site.Route) error {
 	for i := range all {
 		if other := &all[i]; other.Tree() != scope && slices.Contains(hosts, other.Host) {
-			return forbidden("this would change the certificate of %s, which the tree %s uses too. Your rights are for one tree: ask somebody who may apply all trees",
-				other.Host, other.Tree())
+			return forbidden("this would change the certificate of %s, which another tree uses too. Your rights are for one tree: ask somebody who may apply all trees", other.Host)
 		}
 	}
 	return nil

@@ -26,7 +26,7 @@ func TestTokenCannotChangeCertificateOfSharedHost(t *testing.T) {
 		}
 		expect := func(want int, method, path, body string) {
 			t.Helper()
-			if code, answer := ask(method, path, body); code != want || code == 403 && !strings.Contains(answer, "which the tree blog uses too") {
+			if code, answer := ask(method, path, body); code != want || code == 403 && !strings.Contains(answer, "which another tree uses too") {
 				t.Errorf("%s %s %s: %d %s", method, path, body, code, answer)
 			}
 		}

@@ -76,8 +76,8 @@ func refuseNewRoutes(rights access.Rights, grant access.Grant, wanted, all []sit
 			terms := grantterms.Of(grant).WithHosts(listHostsToGrant(grant, wanted, existing)...)
 			return forbidden("%s may not add a URL with the host %s. Your rights are for one tree: %s", rights.Name, r.Host, adviseGrant(rights.Name, terms))
 		}
-		if other := site.FindForeignRoute(all, r); other != nil {
-			return forbidden("%s belongs to the tree %s. Only somebody who may apply all trees can give %s a URL there", other.Host, other.Tree(), rights.Tree)
+		if site.FindForeignRoute(all, r) != nil {
+			return forbidden("%s belongs to another tree. Only somebody who may apply all trees can give %s a URL there", r.Host, rights.Tree)
 		}
 	}
 	return nil
@@ -151,7 +151,7 @@ func baselinesToSkipCheck(skip bool, trees ...tree.Spec) (all []site.Baseline) {
 }
 
 // urlNotes says what applying a file means for its new hosts.
-func (s *Server) urlNotes(v fsm.View, next *tree.Spec) []string {
+func (s *Server) urlNotes(v fsm.View, next *tree.Spec, rights access.Rights) []string {
 	wanted := next.Routes()
 	if len(wanted) == 0 {
 		return nil
@@ -163,7 +163,11 @@ func (s *Server) urlNotes(v fsm.View, next *tree.Spec) []string {
 		if slices.ContainsFunc(all, func(has site.Route) bool { return has.Host == r.Host && has.Tree() == next.Name }) {
 			continue
 		}
-		if other := site.FindForeignRoute(all, r); other != nil && len(notes) < maxPortNotes {
+		switch other := site.FindForeignRoute(all, r); {
+		case other == nil || len(notes) >= maxPortNotes:
+		case rights.Tree != "":
+			notes["it shares "+r.Host+" with another tree"] = true
+		default:
 			notes["it shares "+other.Host+" with the tree "+other.Tree()] = true
 		}
 		switch authority := stored.Settings.IssuerFor(r.Host, self.Addr().IsLoopback()); {

@@ -51,7 +51,7 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 	var filesLeft string
 	var err error
 	m.View(func(v fsm.View) {
-		names, filesLeft = NamesOf(v), decide.DescribeFilesLeftByMove(v, a.Target, a.To)
+		names, filesLeft = NamesFor(v, only), decide.DescribeFilesLeftByMove(v, a.Target, a.To)
 		if cmd, err = a.Command(v); err == nil && cmd.Needs().Level > v.Level() {
 			err = fmt.Errorf("%w: the upgrade of the cluster must be finished first; see `selfware-node upgrade`", tree.ErrRefused)
 		}

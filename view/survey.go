@@ -83,7 +83,7 @@ type findingKey struct {
 
 func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
 	s := &survey{
-		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v), volumes: volumestatus.Describe(v),
+		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesFor(v, r.Tree), volumes: volumestatus.Describe(v),
 		byKey: map[findingKey]*finding{}, absent: map[string]*finding{}, walks: map[string]*treeWalk{}, reserved: map[string]reservationCounts{},
 		unready: map[string]ChildReport{}, notReadyYet: map[string]string{}, waiting: map[string]ChildReport{}, serving: map[string]bool{},
 		liveness: newLivenessSurvey(),

@@ -93,7 +93,7 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	}
 	m.Machine.View(func(v fsm.View) {
 		if t := v.Tree(q.Target); t != nil && q.Version > 0 {
-			q.Notice = (&page{names: view.NamesOf(v), rights: who.Rights}).warnAboutRevision(t, q.Version)
+			q.Notice = (&page{names: view.NamesFor(v, who.Rights.Tree), rights: who.Rights}).warnAboutRevision(t, q.Version)
 		}
 	})
 	q.Rounds = summarizeRounds(q.Preview)

@@ -64,7 +64,7 @@ func (f *frame) buildPage(ctx context.Context, m Moment) *rendering {
 		return tree.TreeName(path)
 	})
 	m.Machine.View(func(v fsm.View) {
-		p.v, p.names, p.moment.Now = v, view.NamesOf(v), max(m.Now, v.Clock())
+		p.v, p.names, p.moment.Now = v, view.NamesFor(v, p.rights.Tree), max(m.Now, v.Clock())
 		p.addBlock("top", p.buildTopLine(kind))
 		switch kind {
 		case "":
