@@ -164,3 +164,26 @@ children:
 	c.Kill(lost)
 	l.expect(t, "stop shop --wait", 0, "no process is left")
 }
+
+func TestDeleteAndDrainCannotConfirmExitOnLostNode(t *testing.T) {
+	need.TestAll(t)
+	t.Parallel()
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
+	l, lost := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}, c.Nodes[2]
+	for name, keys := range map[string]string{
+		"deleted": "nodes: [LOST]", "purged": "nodes: [LOST]", "single": "nodes: [LOST], exclusive: true", "other": "nodes: [OTHER]",
+	} {
+		file := "{name: " + name + ", children: [{id: a, run: sleep 999, " + keys + "}]}"
+		l.expectWithInput(t, 0, strings.NewReplacer("LOST", lost.Name, "OTHER", c.Nodes[0].Name).Replace(file), "apply - --wait")
+	}
+	thaw := freezeNode(t, c, lost)
+	l.expect(t, "delete deleted --wait", 1, "cannot confirm the exit of deleted/a on "+lost.Name)
+	l.expect(t, "delete purged --purge --yes", 1, "cannot confirm the exit of purged/a on "+lost.Name)
+	l.expect(t, "delete single other --wait", 0, "tree other is gone")
+	l.expect(t, "drain "+lost.Name, 1, "cannot confirm the exit of deleted/a on "+lost.Name) // although its tree is gone
+	l.expect(t, "drain "+c.Nodes[1].Name, 0, "has no children left")
+
+	thaw()
+	waitForNodeStatus(t, c, lost, "draining")
+	l.expect(t, "drain "+lost.Name, 0, "has no children left")
+}

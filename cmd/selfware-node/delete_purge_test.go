@@ -67,7 +67,7 @@ func TestPurgeRemovesOnlyWhatWasConfirmed(t *testing.T) {
 	} {
 		answers := map[string]string{
 			"/v1/volumes": `[{"name": "lab/data", "node": "n1", "mirror": {"standby": "n2"}}, {"name": "lab2/data"}]`,
-			"/v1/backups": `{"backups": [{"name": "lab/data@1", "volume": "lab/data"}]}`, "/v1/secrets": "[]",
+			"/v1/backups": `{"backups": [{"name": "lab/data@1", "volume": "lab/data"}]}`, "/v1/secrets": "[]", "/v1/nodes": "[]",
 		}
 		var reads, removals atomic.Int32
 		server := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {

@@ -27,8 +27,11 @@ func TestPortsPurgeWithALostNode(t *testing.T) {
 	if out, err := s.try(command + "other --purge --yes"); err == nil {
 		t.Errorf("the token has purged another tree:\n%s", out)
 	}
-	out := s.sh(command + ";" + command + "--purge --yes")
+	out, err := s.try(command + ";" + command + "--purge --yes 2>&1")
 	t.Log(out)
+	if err == nil || !strings.Contains(out, "cannot confirm the exit of shop/db on "+home.Name) {
+		t.Errorf("the purge does not say that the process may still run: %v", err)
+	}
 	for _, want := range []string{"the backup shop/data@", "in a repository always stay", "its node is lost", "keeps that copy", "secret shop/backup is removed"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q", want)
