@@ -40,6 +40,9 @@ func reportMirrors(w io.Writer, volumes []apitype.Volume, trees []string) (err e
 	return err
 }
 
+// maxConversionStall is how long a conversion may report no progress before it stops extending the timeout of --wait.
+const maxConversionStall = 10 * time.Minute
+
 // conversionFollower prints the progress of the conversions that a deploy waits for.
 type conversionFollower struct {
 	w       io.Writer
@@ -47,13 +50,14 @@ type conversionFollower struct {
 	trees   []string
 	askedAt time.Time
 	printed map[string]string // by volume
+	steps   stepClock
 }
 
 func newConversionFollower(w io.Writer, cl *client.Client, trees []string) *conversionFollower {
 	return &conversionFollower{w: w, cl: cl, trees: trees, askedAt: time.Now(), printed: make(map[string]string)}
 }
 
-// poll asks the cluster every few seconds. It reports whether it has just found a node at work on a conversion.
+// poll asks the cluster every few seconds. It reports whether it has just found a conversion that advances.
 func (f *conversionFollower) poll(ctx context.Context) (isConverting bool) {
 	if time.Since(f.askedAt) < slowStartInterval {
 		return false
@@ -67,7 +71,8 @@ func (f *conversionFollower) poll(ctx context.Context) (isConverting bool) {
 		if f.printed[v.Name] != v.Mirror.Conversion {
 			fmt.Fprintln(f.w, show.Clean("  converting the volume "+v.Name+", "+v.Mirror.Conversion))
 		}
-		f.printed[v.Name], isConverting = v.Mirror.Conversion, true
+		f.printed[v.Name] = v.Mirror.Conversion
+		isConverting = f.steps.recordStep(v.Name+" "+v.Mirror.Conversion) || time.Since(f.steps.began) < maxConversionStall
 	}
 	return isConverting
 }

@@ -110,7 +110,7 @@ func TestWaitIgnoresThePreviousRevisionGivingUp(t *testing.T) {
 func TestReportQuotesTheRunThatFailed(t *testing.T) {
 	s := settlingTree{
 		Wait: &Wait{LastLinesOfRun: func(_, _ string, epoch uint64) []string { return []string{fmt.Sprint("output of run ", epoch)} }},
-		tree: rolls("reverted", 0, ""), lastNode: map[string]string{}, lastEpoch: map[string]tree.Epoch{},
+		tree: rolls("reverted", 0, ""), lastNode: map[string]string{}, lastEpoch: map[string]tree.Epoch{}, runs: map[string]*runHistory{},
 	}
 	s.recordEvent(apitype.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictUp, Epoch: 7}})
 	s.recordEvent(apitype.Event{Path: "shop", Decision: &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Path: "shop/4"}}})

@@ -61,7 +61,7 @@ func TestHowLongApplyWaits(t *testing.T) {
 	crash, escalate := &tree.Decision{Verdict: tree.VerdictRestart, Cause: cause}, &tree.Decision{Verdict: tree.VerdictEscalate}
 	retry := &tree.Decision{Verdict: tree.VerdictRestart, Cause: cause, Delay: time.Hour, Before: tree.Budget{Used: 2, Max: 2, Period: time.Minute}}
 	asked := &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseOperator}}
-	runs := stage{0, 10, "running", nil}
+	runs := stage{0, 10, "running", &tree.Decision{Verdict: tree.VerdictStart}}
 	for name, c := range map[string]struct {
 		story            []stage
 		job              *apitype.JobStatus
@@ -75,7 +75,7 @@ func TestHowLongApplyWaits(t *testing.T) {
 		"crashed long before":   {story: []stage{{-6, 9, "running", crash}}},
 		"crashed just before":   {story: []stage{{-1, 9, "running", crash}}, seconds: 5},
 		"fixed by the change":   {story: []stage{{-1, 9, "failed", escalate}, runs}, timeout: 2, seconds: 2},
-		"crashes once":          {story: []stage{runs, {4, 11, "running", crash}}, seconds: 9},
+		"crashes once":          {story: []stage{runs, {2, 11, "running", crash}}, seconds: 7},
 		"finishes":              {story: []stage{runs, {1, 10, "finished", nil}}, seconds: 1},
 		"has a schedule":        {story: []stage{{0, 11, "starting", crash}}, job: &apitype.JobStatus{}},
 		"timeout without crash": {story: []stage{runs}, timeout: 2, seconds: 2},
@@ -166,6 +166,7 @@ func TestLogGetsNoCountdownAndNoStepTwice(t *testing.T) {
 
 // An update has watched the services that it changed, so Stable is 0. That must not excuse a service that crashes meanwhile.
 func TestServiceMustStayUpAfterACrash(t *testing.T) {
+	start := stage{0, 10, "running", &tree.Decision{Verdict: tree.VerdictStart}}
 	crash := &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}}
 	exit := &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseExit}}
 	for name, c := range map[string]struct {
@@ -176,12 +177,12 @@ func TestServiceMustStayUpAfterACrash(t *testing.T) {
 		"no crash":           {story: []stage{{0, 10, "running", nil}}},
 		"before the change":  {story: []stage{{-1, 9, "running", crash}}},
 		"exit code 0":        {story: []stage{{0, 11, "running", exit}}},
-		"one crash":          {story: []stage{{0, 11, "running", crash}}, seconds: 5},
-		"a back-off":         {story: []stage{{0, 11, "backoff", crash}, {2, 11, "running", nil}}, seconds: 7},
+		"one crash":          {story: []stage{start, {0, 11, "running", crash}}, seconds: 5},
+		"a back-off":         {story: []stage{start, {0, 11, "backoff", crash}, {2, 11, "running", nil}}, seconds: 7},
 		"it is then stopped": {story: []stage{{0, 11, "running", crash}, {2, 11, "stopped", nil}}, seconds: 2},
 		"it keeps crashing": {
 			story:   []stage{{0, 11, "running", crash}, {4, 12, "running", crash}, {8, 13, "running", crash}},
-			seconds: 10, err: "to run for 5s without a crash\nthe deploy did not succeed: shop/a failed on n2",
+			seconds: 10, err: "to run for 8s without a crash\nthe deploy did not succeed: shop/a failed on n2",
 		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
