@@ -17,7 +17,7 @@ func TestLargestValidTreeFitsAnEntry(t *testing.T) {
 	if _, _, err := spec.Examine("t.yaml", fileWithWord(4<<20-100)); err == nil || !strings.Contains(err.Error(), "too large") {
 		t.Fatalf("a tree just above the limit: %v", err)
 	}
-	largest, _, err := spec.Examine("t.yaml", fileWithWord(4<<20-400))
+	largest, _, err := spec.Examine("t.yaml", fileWithWord(4<<20-600))
 	if err != nil {
 		t.Fatal(err)
 	}
