@@ -67,7 +67,7 @@ func treeExhaustedEntry() entry[treeDraft] {
 	}
 	// The key sets two fields of the spec, so read and reset are replaced below.
 	e := bind(entry[treeDraft]{name: "on_exhausted", field: "Spec.RetryAfter",
-		doc: "What happens when the root supervisor has reached its restart limit and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after).",
+		doc:      "What happens when the root supervisor has reached its restart limit and the tree has failed: it stays down (`stop`), or is started again after a while (retry_after).",
 		examples: []any{"stop", map[string]any{"retry_after": "5m"}}},
 		k, new(defaultRetry()), func(t *treeDraft) **tree.Exhausted { return new(retryOf(t)) })
 	e.read = func(r *reader, n *node, t *treeDraft) {
