@@ -54,9 +54,9 @@ func (h *history) findService(role string) *service {
 	return nil
 }
 
-// readTree returns the tree of the project, or nil before its first deploy.
-func (h *history) readTree() (t *supervisor.Tree) {
-	h.machine.View(func(v fsm.View) { t = v.Tree("shop") })
+// readTree returns the tree shop, or nil before its first deploy.
+func (w *world) readTree() (t *supervisor.Tree) {
+	w.machine.View(func(v fsm.View) { t = v.Tree("shop") })
 	return t
 }
 

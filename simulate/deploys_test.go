@@ -40,8 +40,8 @@ func TestDeploys(t *testing.T) {
 	for n := first; n < first+uint64(count) && failures < maxFailures; n++ {
 		if rule := s.playHistory(drawSteps(n)).broken; rule != "" {
 			failures++
-			steps := strings.Join(s.shrinkSteps(drawSteps(n), rule), " ")
-			t.Errorf("SELFWARE_SEED=%d breaks the rule %q: SELFWARE_STEPS='%s'", n, rule, steps)
+			steps := shrinkSteps(drawSteps(n), func(steps []string) bool { return s.playHistory(steps).broken == rule })
+			t.Errorf("SELFWARE_SEED=%d breaks the rule %q: SELFWARE_STEPS='%s'", n, rule, strings.Join(steps, " "))
 		}
 	}
 	for _, rule := range deployRules {
@@ -131,11 +131,11 @@ func (s *deploySearch) expectToPass(steps []string) *history {
 	return h
 }
 
-// shrinkSteps leaves out steps for as long as the rest breaks the same rule.
-func (s *deploySearch) shrinkSteps(steps []string, rule deployRule) []string {
+// shrinkSteps leaves out steps for as long as the rest still fails.
+func shrinkSteps(steps []string, fails func([]string) bool) []string {
 	for i := range slices.Backward(steps) {
-		if fewer := slices.Delete(slices.Clone(steps), i, i+1); s.playHistory(fewer).broken == rule {
-			return s.shrinkSteps(fewer, rule)
+		if fewer := slices.Delete(slices.Clone(steps), i, i+1); fails(fewer) {
+			return shrinkSteps(fewer, fails)
 		}
 	}
 	return steps
@@ -209,19 +209,25 @@ func (h *history) runFor(d time.Duration) {
 }
 
 // submit lets the leader commit a command of the team, and reports whether it was accepted.
-func (h *history) submit(cmd fsm.Command) (isAccepted bool) {
+func (h *history) submit(cmd fsm.Command) bool {
 	if h.lead == nil {
 		h.runFor(h.delays.Election)
 	}
-	cmd.By, h.submittedAt = "ann", h.now
+	h.submittedAt = h.now
+	return h.submitAndRun(cmd, func(end time.Duration) { h.runFor(end - h.now) })
+}
+
+// submitAndRun gives the leader a command, simulates with runUntil until it is committed, and reports whether it was accepted.
+func (w *world) submitAndRun(cmd fsm.Command, runUntil func(time.Duration)) (isAccepted bool) {
+	cmd.By = "ann"
 	onRefused := func(err error) {
 		isAccepted = false
-		h.addNote(err.Error())
+		w.addNote(err.Error())
 	}
 	onApplied := func() { isAccepted = true }
-	h.lead.waiting = append(h.lead.waiting, proposal{cmd: cmd, onApplied: onApplied, onRefused: onRefused})
-	h.lead.proposeNext()
-	h.runFor(2 * h.delays.Trip) // another entry may be in flight
+	w.lead.waiting = append(w.lead.waiting, proposal{cmd: cmd, onApplied: onApplied, onRefused: onRefused})
+	w.lead.proposeNext()
+	runUntil(w.now + 2*w.delays.Trip) // another entry may be in flight
 	return isAccepted
 }
 
@@ -248,11 +254,11 @@ func (h *history) isTreeUp() bool {
 	return h.readTree().Status() == tree.TreeRunning && h.findService("migration") == nil
 }
 
-func (h *history) addNote(text string) { h.addEvent(Event{Kind: KindFault, Text: text}) }
+func (w *world) addNote(text string) { w.addEvent(Event{Kind: KindFault, Text: text}) }
 
-func (h *history) tellStory() string {
+func (w *world) tellStory() string {
 	var story strings.Builder
-	for _, e := range h.report.Events {
+	for _, e := range w.report.Events {
 		fmt.Fprintf(&story, "\n%8.3f %s", e.At.Seconds(), e.Text)
 	}
 	return story.String()

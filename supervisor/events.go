@@ -86,6 +86,7 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 	t.setLife(n, l)
 	if ev.NotReady != "" {
 		_ = t.onReadiness(n, ev.NotReady) // it has just begun to serve, so this is not stale
+		n.life.WasUnready = l.WasUnready  // it has not really served
 	}
 	if !t.recordFirstStartCompactly(n, tree.VerdictUp) {
 		t.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("runs", numberText(ev.PID)))
@@ -182,7 +183,7 @@ func (t *Tree) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
 	}
 	if trial != nil && unpaused && !e.finished {
 		t.setLife(n, l)
-		if t.onUpdateFailed(n, trial, e.cause, ev.Wrote) {
+		if t.onTrialFailed(n, trial, e.cause, ev.Wrote) {
 			return
 		}
 	}

@@ -42,11 +42,13 @@ const (
 	deployLevel = 6
 	// standbyMessageLevel mentions the standby in the decision about a worker with a mirror.
 	standbyMessageLevel = 6
-	// These brought departures.go, stop_order.go and the planned time of an early retry, served.go, and unhealthy.go.
+	// These brought departures.go, stop_order.go and the planned time of an early retry, old_rules_served.go, and unhealthy.go.
 	departureLevel  = 7
 	dependencyLevel = 7
 	servedLevel     = 7
 	unhealthyLevel  = 7
+	// failingLevel brought failing.go, left_behind.go and accepted.go.
+	failingLevel = 8
 )
 
 // oldRulesApply reports whether the tree is below the newest level.
@@ -84,5 +86,9 @@ func (t *Tree) oldRulesLeaveUnprotected(n *node) bool {
 
 func (t *Tree) oldRulesLackDepartures() bool   { return t.level < departureLevel }
 func (t *Tree) oldRulesLackStopOrder() bool    { return t.level < dependencyLevel }
-func (t *Tree) oldRulesLackServed() bool       { return t.level < servedLevel }
 func (t *Tree) oldRulesLackExtraRetries() bool { return t.level < servedLevel }
+
+func (t *Tree) oldRulesLackFailing() bool { return t.level < failingLevel }
+
+// oldRulesBeganRollout is true at any level until such a rollout has ended or is replaced.
+func (t *Tree) oldRulesBeganRollout() bool { return t.rollout.isActive() && !t.rollout.ListsFailing }

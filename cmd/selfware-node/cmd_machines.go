@@ -154,7 +154,7 @@ func parseAddOptions(c *cli.Context) (options machines.AddOptions, err error) {
 	}
 	options.AskPublic = func() bool {
 		const question = "The nodes will use a private network. A `url` is public in any case.\n" +
-			"Should ports with `publish` (in Compose, `ports`) be public too, including those of databases?"
+			"Should ports with `publish` (in Compose, `ports`) be public too?"
 		return shouldPrompt(c) && !c.Bool("dry-run") && askForConfirmation(c, question) == nil
 	}
 	options.SavedLogins = logins.List()

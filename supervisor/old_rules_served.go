@@ -1,13 +1,15 @@
 package supervisor
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about a Compose project in which a side service does not work, while the other services do.
+// This file has the rules of level 7 (old_rules.go) for a Compose project in which a side service does not work, while the
+// other services do.
 //
 //   - An update stores which services serve when it begins, if all migrations have succeeded.
 //   - If one of those services fails its trial, even a correction (first_deploy.go) is rolled back like any other update.
@@ -15,13 +17,37 @@ import (
 //     share an image, so it is chance which of them fails first.
 //   - A rollback does not wait for the other services, which may never serve with the revision that it restores.
 
+// recordServed takes the place of recordFailing.
+func (t *Tree) recordServed(next *rollout) {
+	if next.Phase == tree.RolloutReverting {
+		next.Served = t.rollout.Served
+	} else {
+		next.Served = t.listServed()
+	}
+}
+
+// wasFailingByOldRules is wasFailing for a rollout that began below failingLevel. Once the level has risen, the rollout ends by
+// today's rules, and the services that had not served count as failing.
+func (t *Tree) wasFailingByOldRules(n *node) bool {
+	switch {
+	case t.level < failingLevel:
+		return false
+	case len(t.rollout.Served) == 0:
+		return t.isCorrecting()
+	}
+	return !t.hasServed(n) && !t.mustFinish(n) && t.isInBase(n)
+}
+
+// isInBase reports whether the revision that a rollback restores has the child of the worker n.
+func (t *Tree) isInBase(n *node) bool {
+	found, _ := childAt(*cmp.Or(t.RollbackSpec(), &t.spec), n.pathInSpec())
+	return found != nil
+}
+
 // listServed returns rollout.Served for a rollout that replaces t.rollout. It keeps the services of t.rollout, which are
 // about the same revision, because that rollout may be restarting them.
 func (t *Tree) listServed() (paths []string) {
-	if t.oldRulesLackServed() {
-		return nil
-	}
-	if !t.compose.IsProject {
+	if t.level < servedLevel || !t.compose.IsProject {
 		return nil
 	}
 	if t.rollout != nil {
@@ -47,32 +73,18 @@ func (t *Tree) listServed() (paths []string) {
 	return slices.Compact(paths)
 }
 
-// appendMigrationPaths appends the paths of the children, at any depth, that a sibling names with UntilFinished.
-func appendMigrationPaths(paths []string, parent string, children []tree.ChildSpec) []string {
-	for _, c := range children {
-		for _, on := range c.StartsAfter {
-			if on.Until == tree.UntilFinished {
-				paths = append(paths, parent+"/"+on.ID)
-			}
-		}
-		paths = appendMigrationPaths(paths, parent+"/"+c.ID, c.Children)
-	}
-	return paths
-}
-
 // hasServed reports whether the worker n, which may be nil, belongs to a service in rollout.Served.
 func (t *Tree) hasServed(n *node) bool {
 	return n != nil && slices.Contains(t.rollout.Served, n.pathInSpec())
 }
 
-// isExcusedFromRollback reports whether the rollback of the worker n is done as soon as n has its previous program.
-func (t *Tree) isExcusedFromRollback(n *node) bool {
+// isExcusedByOldRules takes the place of isExcusedFromRollback.
+func (t *Tree) isExcusedByOldRules(n *node) bool {
 	return t.rollout.Phase == tree.RolloutReverting && len(t.rollout.Served) > 0 && !t.hasServed(n) && !t.mustFinish(n)
 }
 
-// haltCorrection halts a correction in place of its rollback, and lets the trials of the services that have served go on.
-func (t *Tree) haltCorrection(cause tree.Cause, why text) {
-	t.haltRollout(cause, newMessage("halted.first", why))
+// continueTrialsOfServed lets the trials of the services that have served go on in a correction that was just halted.
+func (t *Tree) continueTrialsOfServed() {
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
 			t.setOutlastsHalt(n, w.policy.AutoRevert && t.hasServed(n) && !t.hasRunMinReady(n, w.policy))
@@ -85,11 +97,6 @@ func (t *Tree) setOutlastsHalt(n *node, outlasts bool) {
 		n.watch.OutlastsHalt = outlasts
 		t.invalidateDigest(n)
 	}
-}
-
-// canFailTrial reports whether a failure of n, which is being updated, fails the update now.
-func (t *Tree) canFailTrial(n *node) bool {
-	return t.rollout.Phase == tree.RolloutUpdating || n.watch.OutlastsHalt
 }
 
 // endTrialIfPassed ends a trial that has outlasted a halt, if n has passed it or no longer has to run. Later failures of n
