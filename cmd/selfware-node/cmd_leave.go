@@ -96,7 +96,7 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 func checkStoreOfLeaver(c *cli.Context, cl *client.Client, st apitype.Status, node string) (advice string, err error) {
 	const mayHaveData = "Its store may still have data of volumes. Copy what you need before you delete the store."
 	if c.Bool("stolen") {
-		return "Its store may still have data of volumes. Do not trust that data, but restore backups with `selfware-node volumes restore`.", nil
+		return "Its store may still have data of volumes. Do not trust that data, but restore backups with `selfware-node volumes restore VOLUME`.", nil
 	}
 	i := slices.IndexFunc(st.Nodes, func(n apitype.NodeStatus) bool { return n.Name == node })
 	if i < 0 || st.Nodes[i].Status == "lost" || st.Nodes[i].Status == "left" {
