@@ -186,7 +186,7 @@ func TestStreamsShowThatTheyLive(t *testing.T) {
 func TestAClientSoSlowThatHistoryPassesIt(t *testing.T) {
 	inBubble(t, func(t *testing.T, w *world, p *pipes) {
 		w.noise(1000) // more than goes out at once
-		conn, r := p.ask(t, "/v1/events/stream?since=0")
+		conn, r := p.ask(t, "/v1/events/stream?since=1")
 		defer conn.Close()
 		head(t, r)
 		synctest.Wait()              // the server waits for us to read

@@ -31,7 +31,7 @@ func TestAdviceCanBeTyped(t *testing.T) {
 	}
 	known := map[string]bool{"--help": true}
 	for other := range strings.FieldsSeq("--now --property --user --daemonize --nodaemonize --keep-in-foreground --foreground --fork --cacert --rm --no-deps --service-ports --use-aliases --enable-source-maps --daemon --nodaemon --net " +
-		"--cap-add --host --context --config --connection --url --root --runtime --cgroup-manager --previous --tail --it --interactive --replicas --output --inodes") {
+		"--cap-add --host --context --config --connection --url --root --runtime --cgroup-manager --previous --tail --it --interactive --replicas --output --inodes --unix-socket") {
 		known[other] = true // systemctl, curl, docker, kubectl, du or a daemon has it
 	}
 	app := newApp(nil)

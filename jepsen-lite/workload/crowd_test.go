@@ -4,12 +4,15 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
@@ -45,9 +48,8 @@ func (l *narrow) RoundTrip(*http.Request) (*http.Response, error) {
 	} else {
 		time.Sleep(50 * time.Millisecond)
 	}
-	return &http.Response{
-		StatusCode: status, Header: http.Header{"Content-Type": {"application/problem+json"}}, Body: io.NopCloser(strings.NewReader(text)),
-	}, nil
+	header := http.Header{"Content-Type": {"application/problem+json"}, apitype.HeaderLevel: {strconv.Itoa(release.Level)}}
+	return &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(strings.NewReader(text))}, nil
 }
 
 // TestCrowd: it grows until something is refused, counts just that, and sees to it
