@@ -117,3 +117,62 @@ func TestExtensionDecidesAboutThePortOfADatabase(t *testing.T) {
 		}
 	}
 }
+
+func TestDatabaseRunsOnceAndStopsFirst(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "compose.yaml")
+	convert := func(keys string, running tree.Spec) tree.Spec {
+		text := "name: shop\nservices: {a: {" + keys + "}}"
+		p, err := ConvertProject(file, []byte(text), composedeploy.Options{FetchRunning: func(string) (tree.Spec, error) { return running, nil }})
+		must(t, err)
+		return p.Tree
+	}
+	describe := func(s tree.Spec) string {
+		if c := s.Children[0]; c.Update != nil && c.Update.Order != "" {
+			return fmt.Sprint(c.Replicas, " ", c.Update.Order)
+		}
+		return fmt.Sprint(s.Children[0].Replicas)
+	}
+	const cache, open = "image: memcached, ports: ['11211:11211']", "image: memcached, ports: ['0.0.0.0:11211:11211']"
+	for keys, want := range map[string]string{
+		cache: "0",
+		open:  "0",
+		"image: memcached, ports: ['127.0.0.1:11211:11211']":                         "0",
+		"image: redis, command: [redis-server, --save, ''], ports: ['6379:6379']":    "0",
+		"image: own, ports: ['16379:6379']":                                          "0",
+		"image: own, command: [sh, -c, 'redis-server & node .'], ports: ['80:3000']": "0",
+		"build: {dockerfile_inline: FROM valkey/valkey}, ports: ['1:1']":             "0",
+		"image: couchdb, expose: [5984], x-selfware: {url: 'https://db.test'}":       "0",
+		cache + ", deploy: {replicas: 1}":                                            "0",
+		cache + ", x-selfware: {update: {deadline: 1h}}":                             "0",
+		cache + ", x-selfware: {update: {min_ready: 1s}}":                            "1 stop_first",
+		cache + ", x-selfware: {spread: strict}":                                     "1 stop_first",
+		cache + ", x-selfware: {rebalance: false}":                                   "1 stop_first",
+		cache + ", x-selfware: {update: {order: start_first}}":                       "1 start_first",
+		cache + ", deploy: {update_config: {order: start-first}}":                    "1 start_first",
+		cache + ", deploy: {replicas: 2}":                                            "2",
+		"image: nginx, ports: ['80:80']":                                             "1",
+	} {
+		if got := describe(convert(keys, tree.Spec{})); got != want {
+			t.Errorf("%s has the replicas and the order %q, want %q", keys, got, want)
+		}
+	}
+
+	// A cache that runs as one replica keeps its path and its process, which has all its data.
+	running := convert(open+", x-selfware: {replicas: 1}", tree.Spec{})
+	for range 2 {
+		next := convert(open, running)
+		if got := describe(next); got != "1 stop_first" || !reflect.DeepEqual(next.Children[0].Program, running.Children[0].Program) {
+			t.Errorf("the running replica gets %q, or another program", got)
+		}
+		running = next
+	}
+}
+
+func TestImportAdvisesNoSecondProcessOfADatabase(t *testing.T) {
+	for image, want := range map[string]bool{"redis": false, "nginx": true} {
+		text := "name: shop\nservices: {a: {image: " + image + ", ports: ['0.0.0.0:81:81']}}"
+		if got, _ := imported(t, filepath.Join(t.TempDir(), "compose.yaml"), text, Options{}); strings.Contains(got, "replicas") != want {
+			t.Errorf("%s gives\n%s", image, got)
+		}
+	}
+}

@@ -233,7 +233,8 @@ func (s *composeService) mustShareVolume(m composedata.Mount) bool {
 	return s.p.isFlat() && (m.IsReadOnly || s.asksForSecondProcess()) && !(isAnonymous && replicas > 1)
 }
 
-// chooseUpdateOrder gives replicas: 1 to a service whose new version starts before its old version stops.
+// chooseUpdateOrder gives replicas: 1 to a service whose new version starts before its old version stops. A database
+// or a cache does so only on request, because its two processes would have different data.
 func (s *composeService) chooseUpdateOrder() {
 	own := s.extension()
 	if !s.p.isFlat() || s.c.valueOf("replicas")+s.c.valueOf("each_node") != "" || s.mustFinish {
@@ -247,9 +248,25 @@ func (s *composeService) chooseUpdateOrder() {
 	mustBeAlone := s.usesHostNetwork() || slices.ContainsFunc(own.Items, func(v *compose.Value) bool {
 		return slices.Contains([]string{"volumes", "mounts", "exclusive", "each_node", "schedule", "network"}, v.Key)
 	})
-	if s.asksForSecondProcess() || isPublic && !writesFiles && !mustBeAlone {
+	switch {
+	case s.asksForSecondProcess():
 		s.c.setKey("replicas", "1", nil)
+	case !isPublic || writesFiles || mustBeAlone:
+	case !composedeploy.RunsDatabase(s.Service):
+		s.c.setKey("replicas", "1", nil)
+	case s.needsOneReplica():
+		s.c.setKey("replicas", "1", nil)
+		s.c.setKey("update.order", string(tree.StopFirst), nil)
 	}
+}
+
+// needsOneReplica reports whether the service's x-selfware has a key that a single worker cannot have, or whether the service
+// runs as one replica. To make that a single worker would restart it, and a cache would lose its data.
+func (s *composeService) needsOneReplica() bool {
+	own, running := s.extension(), s.findRunningChild()
+	isForInstances := func(v *compose.Value) bool { return !slices.Contains([]string{"how", "order", "deadline"}, v.Key) }
+	hasInstanceKey := !own.Get("spread").IsNull || !own.Get("rebalance").IsNull || slices.ContainsFunc(own.Get("update").Items, isForInstances)
+	return hasInstanceKey || running != nil && running.Replicas == 1
 }
 
 // listWrittenTexts returns the commands and variables of the service as the Compose files have them. A wrong value in .env

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file recognizes databases and caches, so that their ports stay closed. It knows more of them than
+// This file recognizes databases and caches, so that they run once and their ports stay closed. It knows more of them than
 // composedata.IsDatabase, which decides what becomes of stored files, and therefore cannot grow.
 
 // databaseServer describes a common database or cache. Its images have no registry and no tag. Both lists are separated by
@@ -60,19 +60,34 @@ var databaseServers = []databaseServer{
 	{8000, "chromadb/chroma chroma-core/chroma", ""},
 }
 
+// RunsDatabase reports whether a service runs a database or a cache, perhaps beside another server.
+func RunsDatabase(s *compose.Service) bool {
+	return hasDatabaseImage(s) || startsDatabase(s) || slices.ContainsFunc(s.Ports, func(port compose.Port) bool { return isUsualDatabasePort(s, port) })
+}
+
 // IsDatabasePort reports whether an entry of a service's ports leads to a database or a cache.
 func IsDatabasePort(s *compose.Service, port compose.Port) bool {
-	base, command := findBaseImage(readDockerfile(s)), slices.Concat(s.Entrypoint.Words, s.Command.Words)
 	// An image of another name may have a web server beside its database.
 	isWebPort := strings.HasPrefix(layout.PortName(port.Target, port.Protocol, func(string) bool { return false }), "http")
-	for _, server := range databaseServers {
-		if server.hasImage(s.Image) || server.hasImage(base) || server.listensOn(s, port) || !isWebPort && server.isStartedBy(command) {
-			return true
-		}
-	}
-	return !isWebPort && slices.ContainsFunc(s.Mounts, func(m compose.Mount) bool { // any program may have a folder /data/db
-		return !m.IsReadOnly && strings.HasPrefix(m.Target, "/var/lib/") && composedata.IsDatabase("", m.Target)
-	})
+	return hasDatabaseImage(s) || isUsualDatabasePort(s, port) || !isWebPort && startsDatabase(s)
+}
+
+func hasDatabaseImage(s *compose.Service) bool {
+	base := findBaseImage(readDockerfile(s))
+	return slices.ContainsFunc(databaseServers, func(server databaseServer) bool { return server.hasImage(s.Image) || server.hasImage(base) })
+}
+
+func isUsualDatabasePort(s *compose.Service, port compose.Port) bool {
+	return slices.ContainsFunc(databaseServers, func(server databaseServer) bool { return server.listensOn(s, port) })
+}
+
+// startsDatabase reports whether the command or a data folder of a service is that of a database.
+func startsDatabase(s *compose.Service) bool {
+	command := slices.Concat(s.Entrypoint.Words, s.Command.Words)
+	return slices.ContainsFunc(databaseServers, func(server databaseServer) bool { return server.isStartedBy(command) }) ||
+		slices.ContainsFunc(s.Mounts, func(m compose.Mount) bool { // any program may have a folder /data/db
+			return !m.IsReadOnly && strings.HasPrefix(m.Target, "/var/lib/") && composedata.IsDatabase("", m.Target)
+		})
 }
 
 // listensOn reports whether an entry has the server's usual port. Web servers use ports such as 8123 too, so those count only
