@@ -141,7 +141,7 @@ func TestProfiles(t *testing.T) {
 			t.Errorf("%s: %+v", p, tm)
 		}
 	}
-	if p, err := ParseProfile(""); p != LAN || err != nil {
+	if p, err := ParseProfile(""); p != DefaultProfile || err != nil {
 		t.Errorf("the empty profile is %q, %v", p, err)
 	}
 }

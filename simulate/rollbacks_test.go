@@ -75,6 +75,8 @@ func TestRollbacksThatLevel7Breaks(t *testing.T) {
 		"compose break=queue/2:crashes deploy=queue:ok":                 ruleUpdateEnds,
 		"signup=unready wait=1s signup=ok wait=20s signup=crashes":      ruleOnlyItself,
 		"signup=ok settle signup=unready wait=1s cancel signup=crashes": ruleOnlyItself,
+		"break=api:hangs deploy=api:ok,web:ok":                          ruleUpdateEnds,
+		"deploy=api:ok,web:ok break=api:hangs wait=90s revert":          ruleUpdateEnds,
 		"outage deploy=indexer:crashes":                                 ruleRestored,
 		"break=indexer:unready deploy=indexer:ok,queue:ok":              ruleUpdateEnds,
 	} {
@@ -90,7 +92,7 @@ func TestRollbacksThatLevel7Breaks(t *testing.T) {
 func drawShopSteps(seed uint64) (steps []string) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	children := slices.Sorted(maps.Keys(shopChildren))
-	drawBuild := func() string { return oneOf(r, "ok", "ok", "ok", "slow", "crashes", "unready") }
+	drawBuild := func() string { return oneOf(r, "ok", "ok", "ok", "slow", "crashes", "unready", "hangs") }
 	if r.IntN(2) == 0 {
 		steps = append(steps, "compose")
 	}
@@ -103,7 +105,7 @@ func drawShopSteps(seed uint64) (steps []string) {
 			}
 			steps = append(steps, "deploy="+strings.Join(changes, ","))
 		case draw < 6:
-			steps = append(steps, "break="+oneOf(r, append(children, "web/1", "queue/2")...)+oneOf(r, ":crashes", ":unready"))
+			steps = append(steps, "break="+oneOf(r, append(children, "web/1", "queue/2")...)+oneOf(r, ":crashes", ":unready", ":hangs"))
 		case draw < 8:
 			steps = append(steps, "signup="+drawBuild(), oneOf(r, "wait=1s", "wait=20s", "cancel"), "signup="+drawBuild())
 		default:
@@ -123,6 +125,7 @@ type shop struct {
 	faults    map[string]string // how a child or an instance fails with every build, by path
 	running   []*shopProcess
 	outageEnd time.Duration
+	knownAt   time.Duration // when the cluster can know of all faults
 
 	// What the rules remember since the tree was last at rest.
 	worked   map[string]bool // the paths of the workers that served then
@@ -196,13 +199,13 @@ func (s *shop) causeFault(name, argument string) {
 	case "kill", "break":
 		for _, p := range s.listRunning() {
 			if isHit(p.path) {
-				s.actAs(p, cmp.Or(behavior, "crashes"))
+				s.actAs(p, cmp.Or(strings.Replace(behavior, "hangs", "crashes", 1), "crashes"))
 			}
 		}
 		if name == "break" {
-			s.faults["shop/"+target] = behavior
+			s.faults["shop/"+target], s.knownAt = behavior, max(s.knownAt, s.now+map[string]time.Duration{"hangs": 2 * shopDeadline}[behavior])
 			maps.DeleteFunc(s.worked, func(path string, _ bool) bool { return isHit(path) })
-			s.runUntil(s.now + 15*time.Second)
+			s.runUntil(s.now + 15*time.Second) // too short to tell a hang from a slow start
 		}
 		s.runUntil(s.now + time.Second/2)
 	default:
@@ -278,7 +281,7 @@ func (s *shop) deservesToStay(before, next map[string]string, isRollback bool) b
 		case before[id] == next[id]:
 		case id == "report" && !isRollback && !s.worked["shop/api"]:
 			return false
-		case s.faults[path] != "":
+		case s.faults[path] != "" && s.now > s.knownAt:
 		case !hasWorked || !isGoodBuild(next[id]):
 			return false
 		default:
@@ -374,6 +377,7 @@ func (s *shop) runShopProgram(on *host, proc *process, o tree.Order) {
 	case "slow":
 		after(time.Second/2, "unready")
 		after(8*time.Second, "ok")
+	case "hangs": // it never passes its startup check
 	case "crashes": // it serves for a moment
 		s.scheduleAfter(time.Second/2, func() { s.actAs(p, "ok") })
 		after(1250*time.Millisecond, "crashes")
@@ -391,7 +395,7 @@ func (s *shop) actAs(p *shopProcess, behavior string) {
 	ev := tree.ChildEvent{Path: p.path, Epoch: p.epoch, Type: tree.EventStarted}
 	p.readySince = 0
 	switch {
-	case p.host.procs[p.path] != p.process:
+	case p.host.procs[p.path] != p.process, behavior == "hangs":
 		return
 	case behavior == "crashes":
 		p.host.endProcess(p.process, -1)

@@ -67,6 +67,7 @@ func TestUnreadyWorkerIsFailingButASlowStartIsNot(t *testing.T) {
 	}{
 		"it was ready":     {func(p player) { p.play("unready t/a") }, 10 * time.Second},
 		"it has restarted": {restartUnready, time.Minute},
+		"it is starting":   {func(p player) { p.playHistory("restart t/a, stopped t/a, spawned t/a") }, time.Minute},
 		"it was never ready": {func(p player) {
 			p.playHistory("apply b, settle now, apply a; b, place t/a n1")
 			p.play("unready t/a")
@@ -102,6 +103,8 @@ func TestUpdateAnswersForWhatWorked(t *testing.T) {
 		"nothing works with the file": {"web; side", "loop side, apply web; side run=2, settle now, crash t/side, wait 1s", "reverted web=v1 side=v1"},
 		"two broken workers fail": {"web; side", "loop side, crash t/web, settle now, crash t/web, apply web run=2; side run=2, settle now, " +
 			"crash t/web, crash t/side, settle now, wait 1s", "reverted web=v1 side=v1"},
+		"a slow start gets one try in the rollback": {"web; side", "restart t/side, stopped t/side, apply web run=2; side run=2, " +
+			"stopped t/web, up t/web, stopped t/side, wait 1m, stopped t/side, stopped t/web, up t/web, wait 1m, wait 1s", "reverted web=v1 side=v1"},
 		"one crash is no excuse": {"web; side", "crash t/side, settle now, apply web run=2; side run=2, settle now, crash t/side",
 			"reverting web=v1 side=v1"},
 		"a sibling waits for it": {"side; web starts_after=side:ready",

@@ -9,7 +9,8 @@ import (
 // This file lets a rollout go on without a worker that was failing before it (failing.go). The worker gets its new program, but
 // takes no place among the Parallel workers, and is no canary.
 //
-//   - No rollback waits for it, and none is undone by it.
+//   - No rollback waits for it, and none is undone by it. A worker that was merely down before the update is failing too, once
+//     the revert of that update has tried it in vain.
 //   - In a deploy, its failure counts only if others wait for it, or if nothing works with the new revision. The fault may then
 //     lie outside, as when a database is down, and only the previous revision is known to recover by itself.
 
@@ -79,7 +80,7 @@ func (t *Tree) isExcusedFromRollback(n *node) bool {
 // before works again, because the next worker might fail for the same reason.
 func (t *Tree) canFailTrial(n *node) bool {
 	phase := t.rollout.Phase
-	return phase == tree.RolloutUpdating || phase == tree.RolloutReverting && t.wasFailing(n) || n.watch.OutlastsHalt
+	return phase == tree.RolloutUpdating || phase == tree.RolloutReverting && (t.wasFailing(n) || t.rollout.listsAsDown(n)) || n.watch.OutlastsHalt
 }
 
 // isFailureExcused reports whether the rollout goes on although n has failed its trial.
@@ -89,8 +90,10 @@ func (t *Tree) isFailureExcused(n *node) bool {
 	}
 	mayStillPass := func(y *node) bool { return y != n && !y.isUpdateBlocked() && !y.life.isStoppedByOperator() }
 	switch {
+	case t.rollout.Phase == tree.RolloutReverting: // see canFailTrial
+		return true
 	case t.goesBack():
-		return t.wasFailing(n) || t.rollout.Base != nil && t.newAdditionTest()(n)
+		return t.wasFailing(n) || t.newAdditionTest()(n)
 	case !t.holdsUpNobody(n):
 		return false
 	}
@@ -109,6 +112,9 @@ func (t *Tree) worksWithNewRevision() bool {
 
 // leaveBehind ends the trial of n, which has not passed it. The decision in its history tells the next rollout that n is failing.
 func (t *Tree) leaveBehind(n *node, why text) {
+	if r := t.rollout; r.Phase == tree.RolloutReverting && !t.wasFailing(n) {
+		r.Failing = slices.Sorted(slices.Values(append([]string{n.path}, r.Failing...)))
+	}
 	w := t.rolloutGroupOf(n)
 	w.updating = slices.DeleteFunc(w.updating, func(y *node) bool { return y == n })
 	t.completeChildUpdate(n)

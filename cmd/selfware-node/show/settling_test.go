@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"net"
 	"strings"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -218,20 +220,39 @@ func TestApplyWaitsUntilAHaltIsFinal(t *testing.T) {
 	}
 }
 
-func TestRollbackIsReportedBesideAServiceThatKeepsCrashing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
-		w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
-			status := statusOf("running", "backoff", "", 9<<16)
-			status.Rollout = &apitype.Rollout{Status: "reverted"}
-			return status, nil
+func TestRollbackIsReportedBesideAWorkerThatIsDown(t *testing.T) {
+	for state, want := range map[string]string{"backoff": "is waiting to restart", "starting": "does not serve", "away": "does not serve"} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
+				status := statusOf("running", state, "", 9<<16)
+				status.Rollout = &apitype.Rollout{Status: "reverted"}
+				return status, nil
+			})
+			want = "the update was rolled back; shop/a " + want
+			if err := w.Settle(ctx, "shop"); err == nil || !strings.Contains(err.Error(), want) || ctx.Err() != nil {
+				t.Errorf("got %v, want %q before the timeout", err, want)
+			}
 		})
-		const want = "the update was rolled back; shop/a is waiting to restart"
-		if err := w.Settle(ctx, "shop"); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
-		}
-	})
+	}
+}
+
+func TestWaitOutlastsARestartOfTheNode(t *testing.T) {
+	for downtime, succeeds := range map[time.Duration]bool{3 * time.Second: true, time.Hour: false} {
+		synctest.Test(t, func(t *testing.T) {
+			back := time.Now().Add(downtime)
+			w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
+				if time.Now().Before(back) {
+					return apitype.TreeStatus{}, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
+				}
+				return statusOf("running", "running", "", 10<<16), nil
+			})
+			if err := w.Settle(t.Context(), "shop"); (err == nil) != succeeds {
+				t.Errorf("with a node that is down for %v, the result is %v", downtime, err)
+			}
+		})
+	}
 }
 
 func TestHaltedCorrectionNamesTheOtherUpdatedServices(t *testing.T) {
