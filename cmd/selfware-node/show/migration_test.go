@@ -25,7 +25,7 @@ func TestAdviceOnAStuckMigration(t *testing.T) {
 			t.Errorf("the wait must advise %s once:\n%s", want, &printed)
 		}
 		r.Status = "halted"
-		if err := waiting.permanentFailure(); err == nil || !strings.Contains(err.Error(), want+"; the deploy then") {
+		if err := waiting.permanentFailure(false); err == nil || !strings.Contains(err.Error(), want+"; the deploy then") {
 			t.Errorf("the error must advise %s: %v", want, err)
 		}
 	}
@@ -39,7 +39,7 @@ func TestAdviceAfterAHaltForAStuckMigration(t *testing.T) {
 		waiting.updateStatus(apitype.TreeStatus{Name: "t", Revision: 2, Rollout: &r, Children: children})
 	}
 	const want = "`selfware-node restart t/m`; then continue with `selfware-node rollout resume t`"
-	if err := waiting.permanentFailure(); err == nil || !strings.Contains(err.Error(), want) {
+	if err := waiting.permanentFailure(false); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("the error must advise %s: %v", want, err)
 	}
 }

@@ -101,7 +101,7 @@ func TestWaitIgnoresThePreviousRevisionGivingUp(t *testing.T) {
 	s := settlingTree{Wait: &Wait{}, workers: map[string]apitype.ChildStatus{"shop/a": {Turn: "waits"}}}
 	spent := tree.Budget{Used: 2, Max: 2, Period: time.Minute}
 	s.recordIfCrash(apitype.Event{Path: "shop/a", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}, Delay: time.Minute, Before: spent}})
-	if err := s.permanentFailure(); err != nil {
+	if err := s.permanentFailure(false); err != nil {
 		t.Error(err)
 	}
 }
