@@ -17,8 +17,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file refuses a shipped env file that needs an env_format, before any process is stopped. A node checks all other
-// env files when it starts the child.
+// This file refuses a shipped env file that is missing or needs an env_format, before any process is stopped. A node checks
+// all other env files when it starts the child.
 
 // eitherEnvFormatLevel is the level of tree.Program.EitherEnvFormat.
 const eitherEnvFormatLevel = 8
@@ -44,30 +44,79 @@ func (t *treeFile) listUnclearEnvFiles() (found []unclearEnvFile) {
 	return found
 }
 
-// readShippedFile returns the content of the file that the child sees under name, or nil if it may not be from this folder.
-func (u folderUse) readShippedFile(name string) []byte {
-	p := u.child.Program
-	if !path.IsAbs(name) {
-		name = path.Join(p.Dir, name)
+// listMissingEnvFiles returns an error for each required env file that can only come from a shipped folder, which lacks it.
+func (t *treeFile) listMissingEnvFiles() (errs []error) {
+	for _, u := range t.uses {
+		for _, entry := range u.listRequiredEnvFiles() {
+			if _, missing := findInManifest(u.local.Manifest, entry); missing {
+				errs = append(errs, fmt.Errorf("%s cannot start: its env_file %q is not in %s, or it is ignored; ship the file, "+
+					"or remove it from `env_file`, or write `-` before its name if it may be missing", u.path, entry, u.local.name))
+			}
+		}
 	}
-	name = path.Clean(name)
-	covers := func(at string) bool { return len(at) > len(u.mountPath()) && strings.HasPrefix(name+"/", at+"/") }
-	if slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return covers(v.Path) }) {
+	return errs
+}
+
+// listRequiredEnvFiles returns the entries of the folder that the child needs as env files.
+func (u folderUse) listRequiredEnvFiles() (entries []string) {
+	if u.local == nil || u.image != "" || u.isFirstContent {
 		return nil
 	}
-	entry := name
+	for _, name := range u.child.Program.EnvFiles() {
+		if entry := u.findEntry(name); entry != "" && !strings.HasPrefix(name, "-") {
+			entries = append(entries, entry)
+		}
+	}
+	return entries
+}
+
+// findEntry returns the path in the folder of the file that the child sees under name, whether or not it is shipped. It
+// follows shipped links. It returns "" if the file may come from elsewhere.
+func (u folderUse) findEntry(name string) string {
+	if !path.IsAbs(name) {
+		name = path.Join(u.child.Program.Dir, name)
+	}
+	entry := path.Clean(name)
 	if u.mount != nil {
-		rest, isInside := strings.CutPrefix(name+"/", u.mount.Path+"/")
-		isCovered := slices.ContainsFunc(p.Container.Scratch, covers) ||
-			slices.ContainsFunc(p.Container.Mounts, func(m tree.Mount) bool { return covers(m.Path) })
-		if !isInside || isCovered {
-			return nil
+		rest, isInside := strings.CutPrefix(entry+"/", u.mount.Path+"/")
+		if !isInside {
+			return ""
 		}
 		entry = path.Join(rest, u.local.File)
 	}
-	m := u.local.Manifest
-	i, _ := findInManifest(m, entry)
-	if i < 0 || m.Entries[i].Kind != folder.File || m.Entries[i].Size > envfile.MaxSize {
+	if !filepath.IsLocal(entry) || u.isCovered(entry) {
+		return ""
+	}
+	if i, missing := findInManifest(u.local.Manifest, entry); i >= 0 || missing {
+		return entry
+	}
+	target, err := filepath.EvalSymlinks(filepath.Join(u.local.Dir, entry))
+	entry, isInside := strings.CutPrefix(target, u.local.Dir+"/")
+	if err != nil || !isInside || u.isCovered(entry) {
+		return ""
+	}
+	return entry
+}
+
+// isCovered reports whether a volume, another mount or a hook may provide what the child sees in place of an entry of the folder.
+func (u folderUse) isCovered(entry string) bool {
+	p, name := u.child.Program, path.Join(u.mountPath(), entry)
+	covers := func(at string) bool { return len(at) > len(u.mountPath()) && strings.HasPrefix(name+"/", at+"/") }
+	switch {
+	case slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return covers(v.Path) }):
+		return true
+	case u.mount == nil: // a hook can write only to the scratch folders, which begin with the shipped files
+		return len(p.BeforeStart) > 0 && slices.ContainsFunc(p.Scratch, covers)
+	}
+	return slices.ContainsFunc(p.Container.Scratch, covers) ||
+		slices.ContainsFunc(p.Container.Mounts, func(m tree.Mount) bool { return covers(m.Path) })
+}
+
+// readShippedFile returns the content of the file that the child sees under name, or nil if it may not be from this folder.
+func (u folderUse) readShippedFile(name string) []byte {
+	m, entry := u.local.Manifest, u.findEntry(name)
+	i, found := m.Find(entry)
+	if entry == "" || !found || m.Entries[i].Kind != folder.File || m.Entries[i].Size > envfile.MaxSize {
 		return nil
 	}
 	data, _ := os.ReadFile(filepath.Join(u.local.Dir, entry)) // the upload reports a file that cannot be read

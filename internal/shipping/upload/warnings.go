@@ -36,7 +36,7 @@ func LocalWarnings(ctx context.Context, treePath string, s tree.Spec) (warnings 
 		}
 		u.local = listed[key]
 	}
-	for _, err := range t.checkPrivateFiles(ctx) {
+	for _, err := range append(t.checkPrivateFiles(ctx), t.listMissingEnvFiles()...) {
 		warnings = append(warnings, err.Error())
 	}
 	for _, f := range t.listUnclearEnvFiles() {

@@ -22,9 +22,9 @@ import (
 var testFolders = []string{"test", "tests", "__tests__", "testdata", "spec", "fixtures"}
 
 // CheckPrivateFiles returns an error that names the private files of a local folder, and says how to leave them out or to
-// ship them. isTracked reports whether git tracks the file at an absolute path. A single file or a download was asked for
-// by its name, so it passes.
-func (s *Source) CheckPrivateFiles(ctx context.Context, isTracked func(path string) bool) error {
+// ship them. isTracked reports whether git tracks the file at an absolute path. envFiles has the entries that env_file
+// needs. A single file or a download was asked for by its name, so it passes.
+func (s *Source) CheckPrivateFiles(ctx context.Context, isTracked func(path string) bool, envFiles []string) error {
 	if s.rules == nil {
 		return nil
 	}
@@ -53,7 +53,7 @@ func (s *Source) CheckPrivateFiles(ctx context.Context, isTracked func(path stri
 			found, isListed[f.path] = append(found, f), true
 		}
 	}
-	return s.refusePrivateFiles(found)
+	return s.refusePrivateFiles(found, envFiles)
 }
 
 // privateFile is a file or a folder that must not be shipped by accident.
@@ -63,7 +63,7 @@ type privateFile struct {
 }
 
 // refusePrivateFiles returns the error for files, or nil if there are none.
-func (s *Source) refusePrivateFiles(files []privateFile) error {
+func (s *Source) refusePrivateFiles(files []privateFile, envFiles []string) error {
 	const maxNamed = 20
 	if len(files) == 0 {
 		return nil
@@ -76,9 +76,23 @@ func (s *Source) refusePrivateFiles(files []privateFile) error {
 		fmt.Fprintf(&list, "\n  and %d more", len(files)-maxNamed)
 	}
 	return fmt.Errorf("shipped files are not encrypted, and every account of a node can read them, but these look private:%s\n"+
-		"give each a line in %q: `/%s` leaves the file out, and `!/%[3]s` ships it on purpose; "+
-		"to give a program a secret, use `secrets` or an encrypted value of `env`",
-		list.String(), filepath.Join(s.Dir, ignoreFile), escapePattern(files[0].path))
+		"give each a line in %q: %s; to give a program a secret, use `secrets` or an encrypted value of `env`",
+		list.String(), filepath.Join(s.Dir, ignoreFile), adviseIgnoreLines(files, envFiles))
+}
+
+// adviseIgnoreLines shows the lines for the first of the files that can be left out, and for each file that env_file needs.
+func adviseIgnoreLines(files []privateFile, envFiles []string) string {
+	var usual, needed []string
+	for _, f := range files {
+		pattern := "/" + escapePattern(f.path)
+		if slices.ContainsFunc(envFiles, func(entry string) bool { return strings.HasPrefix(entry+"/", f.path+"/") }) {
+			needed = append(needed, fmt.Sprintf("`env_file` needs %s, so ship it on purpose with `!%[1]s`, "+
+				"or remove it from `env_file` and leave it out with `%[1]s`", pattern))
+		} else if usual == nil {
+			usual = []string{fmt.Sprintf("`%s` leaves the file out, and `!%[1]s` ships it on purpose", pattern)}
+		}
+	}
+	return strings.Join(append(usual, needed...), "; ")
 }
 
 // findClosedPaths returns, for each of the files that only its owner may read, the outermost path that is closed to others:

@@ -19,7 +19,7 @@ var (
 func listRefused(t *testing.T, dir string, opts Options) string {
 	t.Helper()
 	s := mustOpenPath(t, dir, opts)
-	err := s.CheckPrivateFiles(t.Context(), func(name string) bool { return strings.Contains(name[len(s.Dir):], "tracked") })
+	err := s.CheckPrivateFiles(t.Context(), func(name string) bool { return strings.Contains(name[len(s.Dir):], "tracked") }, nil)
 	if len(s.Warnings) > 0 {
 		t.Errorf("there are warnings: %q", s.Warnings)
 	}
@@ -112,7 +112,7 @@ func TestFilesThatOnlyTheirOwnerMayRead(t *testing.T) {
 
 func TestNamedFileIsShippedWithAWarning(t *testing.T) {
 	s := mustOpenPath(t, makeFolder(t, map[string]string{"tls.pem": pemKey})+"/tls.pem", Options{})
-	must(t, s.CheckPrivateFiles(t.Context(), func(string) bool { return false }))
+	must(t, s.CheckPrivateFiles(t.Context(), func(string) bool { return false }, nil))
 	if got := strings.Join(s.Warnings, "\n"); !strings.Contains(got, `"tls.pem" may contain secrets`) {
 		t.Errorf("got %q", got)
 	}
