@@ -81,7 +81,7 @@ func TestNewerStateOfAnotherCluster(t *testing.T) {
 	there.must(initial("new", 1))
 	tooNew := fmt.Sprintf("this build knows 1 to %d; run a newer selfware-node", Schema+MaxLevel)
 	for want, data := range map[string][]byte{
-		"the cluster is at level 0; finish its upgrade first": h.snapshot(),
+		"the cluster is at level 0; finish its upgrade first with `selfware-node upgrade --finish`, after which no node can go back to the previous version": h.snapshot(),
 		tooNew: raw(t, map[int]any{1: Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
 	} {
 		err := untouched(t, there, want, func() error { _, err := there.m.Successor(Resealed{}, "", data, 0, 0); return err })
