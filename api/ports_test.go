@@ -123,7 +123,11 @@ func TestPlanSaysWhenFixedPortCloses(t *testing.T) {
 	}
 	wantNote("PUT", "/v1/trees/game", "only by the first apply after")
 	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
-	wantNote("POST", "/v1/plan", "game/a:play: its port 3000 will be closed to machines outside the cluster; to keep it open, set `publish: 3000`")
+	wantNote("POST", "/v1/plan", "game/a:play: its port 3000 will be closed to machines outside the cluster; "+
+		"to keep it open, remove `listen: 3000`, set `publish: 3000`")
+	if code, body := ask("POST", "/v1/plan", strings.Replace(file, "listen:", "publish:", 1), admin); code != 200 || strings.Contains(body, "refused") {
+		t.Errorf("the advice gives %d %s", code, body)
+	}
 	wantNote("PUT", "/v1/trees/game", "will be closed")
 	wantNote("POST", "/v1/plan", "")
 }
