@@ -168,7 +168,7 @@ func (g callerGrant) adviseRenewal(status int, code, why string) *apitype.Proble
 
 // moreRightsPage returns the login page for a viewer, who may already have a grant with the role view.
 func (s *Server) moreRightsPage(r *http.Request, rights access.Rights) web.Refusal {
-	page := loginRequiredPage(r, &apitype.Problem{Status: http.StatusOK})
+	page := s.loginRequiredPage(r, &apitype.Problem{Status: http.StatusOK})
 	if rights.Name == localClient {
 		page.Text = "Over TCP, even root has only the role view. On this node's machine, `selfware-node dashboard` serves the pages with root's rights and needs no login."
 	}

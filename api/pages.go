@@ -81,7 +81,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 		case s.hasReplica():
 			s.servePageLocally(w, r)
 		case rights.Role < need.role:
-			web.Refuse(w, r, loginRequiredPage(r, s.checkRights(r, need, rights, err)))
+			web.Refuse(w, r, s.loginRequiredPage(r, s.checkRights(r, need, rights, err)))
 		default:
 			s.forwardPageToLeader(w, j)
 		}
@@ -92,7 +92,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
 	rights, p := s.authorizeRequest(r, routeRule{kind: local, role: access.View})
 	if p != nil {
-		web.Refuse(w, r, loginRequiredPage(r, p))
+		web.Refuse(w, r, s.loginRequiredPage(r, p))
 		return
 	}
 	who := web.Viewer{Rights: rights, Unchanged: func() bool {
@@ -145,7 +145,7 @@ func unknownHostPage(hostport string) web.Refusal {
 	}
 }
 
-func loginRequiredPage(r *http.Request, p *apitype.Problem) web.Refusal {
+func (s *Server) loginRequiredPage(r *http.Request, p *apitype.Problem) web.Refusal {
 	if p.Code == apitype.CodeNoLeader { // logging in again would not help
 		return web.Refusal{Status: p.Status, Headline: "This node cannot check your access now", Text: p.Detail}
 	}
@@ -161,6 +161,7 @@ func loginRequiredPage(r *http.Request, p *apitype.Problem) web.Refusal {
 		why.Text, why.Steps[0].Command = p.Errors[0].Message, p.Errors[0].Hint
 	}
 	why.Login = r.TLS != nil && r.Header.Get("Via") != viaWorker
+	why.NeedsHTTPS = r.TLS == nil && !s.cfg.Worker && r.Header.Get("Via") != viaWorker
 	if why.Login && r.Header.Get("Sec-Fetch-Site") == "cross-site" { // a link from an alert is opened without the cookie
 		why.Again = r.URL.RequestURI()
 	}
@@ -186,7 +187,7 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 		if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer {
 			refusal.Errors = p.Errors
 		}
-		web.Refuse(w, r, loginRequiredPage(r, refusal))
+		web.Refuse(w, r, s.loginRequiredPage(r, refusal))
 		return
 	}
 	s.awaitCredential(r.Context(), credential)

@@ -160,6 +160,7 @@ func TestABrowserLogsInToPagesOnce(t *testing.T) {
 	site, form := w.invited()
 	browser := site.Client()
 	wantPage(t, get(t, "POST", w.nodes[1].web.URL+"/ui/login", form.Encode(), asForm), 403, "https")
+	wantPage(t, get(t, "GET", w.nodes[1].web.URL+"/ui/login", "", header("X-Forwarded-For", "10.0.0.9")), 200, "a proxy must also use HTTPS to the node")
 	wantPage(t, must(browser.Get(site.URL+"/ui/"))(t), 401, "Log in")
 	res := must(browser.PostForm(site.URL+"/ui/login", form))(t)
 	wantPage(t, res, 200, "shop")

@@ -53,8 +53,9 @@ func TestReference(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := reference.New("HTTP API", "This page lists every route of the API. Each node serves the API on its API port (7402) and on the unix socket `api.sock` in its data dir.")
-	p.Add("```console\n$ curl http://127.0.0.1:7402/v1/status\n$ curl --unix-socket /var/lib/selfware/api.sock http://localhost/v1/status\n```")
-	p.Add("Root has all rights only over the socket. On the API port it has the role `view`, unless it sends a credential.")
+	p.Add("```console\n$ curl --unix-socket /var/lib/selfware/api.sock http://localhost/v1/status\n$ curl http://10.0.0.1:7402/v1/status\n```")
+	p.Add("Run these commands on the node's machine. Replace `10.0.0.1` with the node's `--bind` address, or with `127.0.0.1` if that is `0.0.0.0`. " +
+		"Root has all rights only over the socket. On the API port it has the role `view`, unless it sends a credential.")
 	p.Add("Any node answers for the whole cluster. `GET /openapi.json` describes all fields of requests and answers. " +
 		"The header `X-Selfware-Index` of an answer is the log index of the state that it shows. " +
 		"`X-Selfware-Level` is the newest level that the answering node knows, as in `GET /v1/version`.")

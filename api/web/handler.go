@@ -87,6 +87,8 @@ type Refusal struct {
 	// Login shows a field for a login token. Again, if set, is the URL of a link to try again.
 	Login bool
 	Again string
+	// NeedsHTTPS says why there is no field for a login token.
+	NeedsHTTPS bool
 }
 
 // Step is advice with its command.
