@@ -140,6 +140,14 @@ func TestBrokenWorkerDoesNotHaltANewSecret(t *testing.T) {
 	p.expectOutcome("done side=v1")
 }
 
+func TestRollbackDoesNotSpreadAWrongSecret(t *testing.T) {
+	p := newPlayerAt(t, failingLevel, servedPolicy+"\n  web replicas=2 secret=t/key", "secrets t/key=1", "start", "settle now")
+	p.playHistory("wait 1m, secrets t/key=2, settle now, loop web/1")
+	other := p.child("t/web/2").Epoch
+	p.playHistory("apply web run=2 replicas=2 secret=t/key, settle now, loop web/1")
+	p.expect("reverting true", p.tree.rollout.Phase, p.child("t/web/2").Epoch == other)
+}
+
 func TestWhichRevisionAFailedAdditionRestores(t *testing.T) {
 	const retried = " on_exhausted=10s"
 	const bob, eve = "; bob" + retried, "; eve" + retried

@@ -92,7 +92,7 @@ func (n notes) applyRefusedEdits() {
 
 func (n notes) deployStaging() {
 	requireSame := n.watchServices()
-	n.applyProject("sed s/HOST=/HOST=test./ .env > ../test.env", "-p notes-test --env-file ../test.env", 0, "test."+deskHost)
+	n.applyProject("sed s/HOST=/HOST=test./ .env > ../test.env", "-p notes-test --env-file ../test.env --yes", 0, "test."+deskHost) // it begins without ./data
 	n.expect("get -H 'Host: test."+deskHost+"' http://"+n.Nodes[0].IP, "from "+n.release)
 	n.operate("sw delete notes-test --yes --wait", 0)
 	requireSame()
