@@ -105,11 +105,16 @@ func drawShopSteps(seed uint64) (steps []string) {
 			}
 			steps = append(steps, "deploy="+strings.Join(changes, ","))
 		case draw < 6:
-			steps = append(steps, "break="+oneOf(r, append(children, "web/1", "queue/2")...)+oneOf(r, ":crashes", ":unready", ":hangs"))
+			target := oneOf(r, append(children, "web/1", "queue/2")...)
+			child, _, _ := strings.Cut(target, "/")
+			before := oneOf(r, "wait=0s", "deploy="+child+":ok") // so that a revert changes the broken child
+			steps = append(steps, before, "break="+target+oneOf(r, ":crashes", ":unready", ":hangs"), oneOf(r, "wait=0s", "revert"))
 		case draw < 8:
 			steps = append(steps, "signup="+drawBuild(), oneOf(r, "wait=1s", "wait=20s", "cancel"), "signup="+drawBuild())
+		case draw < 9:
+			steps = append(steps, "outage", "deploy="+oneOf(r, "indexer", oneOf(r, children...))+":"+drawBuild())
 		default:
-			steps = append(steps, oneOf(r, "revert", "revert", "revert", "repair", "outage", "kill="+oneOf(r, children...)))
+			steps = append(steps, oneOf(r, "revert", "revert", "repair", "kill="+oneOf(r, children...)))
 		}
 		steps = append(steps, oneOf(r, "settle", "settle", "wait=0s", "wait=1s", "wait=4s", "wait=20s"))
 	}
