@@ -75,6 +75,9 @@ func TestFilesFromApplyToRestore(t *testing.T) {
 		t.Errorf("the same build was uploaded again:\n%s", r.out)
 	}
 
+	if err := os.Chmod(filepath.Join(l.dir, "next/api.sh"), 0o644); err != nil { // otherwise it looks private
+		t.Fatal(err)
+	}
 	next := strings.Replace(shippedTree, "./build", "./next", 1)
 	l.expectWithInput(t, 0, next, "plan -", "~ api.sh", `+ "a\x1b[2Jb"`)
 	var plan treePlan

@@ -69,7 +69,7 @@ func plant(t *testing.T, c *lab.Cluster) (made []string) {
 	l.run(t, "apply vault.yaml")
 	c.CLI("run-job", "--data", l.data, "vault/job", "--", "ZqJobArgument")
 	l.run(t, "pause vault/pens --why ZqReason")
-	eventuallyHas(t, func() string { return l.run(t, "events") }, "ZqHookOutput", "ZqQuery", "ZqProgram", "ZqReason")
+	eventuallyHas(t, func() string { return l.run(t, "events") }, "ZqHookOutput", "ZqPath", "ZqProgram", "ZqReason")
 	for _, line := range []string{"token", "token --worker", "access add ci --role view --print", "recovery-code"} {
 		made = append(made, strings.TrimSpace(l.run(t, line)))
 	}

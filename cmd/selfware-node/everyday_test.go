@@ -45,6 +45,7 @@ func TestFlagsThatSelectAndLimit(t *testing.T) {
 	l.expect(t, "events --since 0", 2, "use --after-index")
 	l.expect(t, "logs lab/cup --tail 2", 2, "logs PATH -n 20")
 	l.expect(t, "move lab/cup --timeout 0", 0, `^move of lab/cup [^\n]*\n$`)
+	l.run(t, "stop lab/cup --wait") // it could not move
 	l.expect(t, "drain n1 --timeout 0", 0, `is draining[^\n]*\n$`)
 }
 
@@ -107,7 +108,7 @@ func TestSeveralPaths(t *testing.T) {
 		t.Errorf("lab/cup was touched:\n%s", after)
 	}
 	for _, verb := range []string{"restart", "stop", "start"} {
-		l.expect(t, verb+" lab/cup lab/pens lab/cup", 0, `^`+verb+` of lab/cup .*\n`+verb+` of lab/pens .*\n$`)
+		l.expect(t, verb+" lab/cup lab/pens lab/cup", 0, `^`+verb+` of lab/cup .*\n(rolling )?`+verb+` of lab/pens .*\n$`)
 	}
 	l.expect(t, "restart --outdated lab/cup lab/pens", 2, "more than one path")
 }

@@ -12,8 +12,8 @@ import (
 func TestFailedDeployIsShort(t *testing.T) {
 	t.Parallel()
 	const (
-		file = "name: %s\n%s\nchildren:\n  - {id: web, run: sleep 99, replicas: 6}\n  - {id: api, run: %s}\n"
-		fast = "restart_policy: {max_restarts: 3, backoff: {fixed: 200ms}}"
+		file = "name: %s\n%s\nchildren:\n  - {id: web, run: sleep 99, replicas: 6}\n  - {id: api, run: %s, on_exhausted: escalate}\n"
+		fast = "on_exhausted: stop\nrestart_policy: {max_restarts: 3, backoff: {fixed: 200ms}}"
 	)
 	l := startLive(t, map[string]string{"boot.sh": `sleep 0.2; seq 30
 echo "KeyError: 'DATABASE_URL'"
@@ -30,7 +30,7 @@ exit 3
 	}{
 		{"first", fast, false, "all its children are stopped", "selfware-node start first"},
 		{"undone", "update: {min_ready: 15s, auto_revert: true}", true, "rolled back", "selfware-node logs"},
-		{"halted", "update: {min_ready: 15s}", true, "the update is halted", "selfware-node rollout revert halted"},
+		{"halted", "update: {min_ready: 15s, auto_revert: false}", true, "the update is halted", "selfware-node rollout revert halted"},
 	} {
 		if test.isUpdate {
 			if r := apply(test.name, strings.Replace(test.policy, "15s", "10ms", 1), `[sh, -c, "seq 100 120; exec sleep 99"]`, "0s"); r.code != 0 {

@@ -41,7 +41,7 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 	}
 	has(run(1, "move lab/triplet/1"), "lab/triplet/1 runs on ", "`selfware-node why lab/triplet/1` shows the reason")
 	out := run(1, "drain n2")
-	has(out, "fits on no other node: ", "node n2 is draining", "node n2 is empty, but not all of its children are ready elsewhere", "is not running on any node: ")
+	has(out, "node n2 is draining, but these children cannot move and keep running there", "lab/triplet/", "`selfware-node drain n2 --force`")
 	if strings.Contains(out, "lab/log/n2 runs") || strings.Contains(out, "lab/log/n2 fits") || strings.Contains(out, "lab/cup runs") {
 		t.Errorf("too much is said:\n%s", out)
 	}

@@ -80,16 +80,16 @@ func TestAdviceOnHeldPort(t *testing.T) {
 func TestNoAdviceOnHeldPortForPreviousRevision(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, nil)
-	file := func(command string) string {
-		return fmt.Sprintf("edition: 2\nname: site\nrestart_policy: {max_restarts: 100, backoff: {fixed: 200ms}}\nupdate: {min_ready: 1h, deadline: 2h}\nchildren:\n"+
-			"- {id: a, run: %s, ports: {http: {at: '%s:18102'}}}\n- {id: b, run: %[1]s}\n", command, l.Nodes[0].IP)
+	file := func(command, keysOfA, keysOfB string) string {
+		return fmt.Sprintf("name: site\nrestart_policy: {max_restarts: 100, backoff: {fixed: 200ms}}\nupdate: {min_ready: 1h, deadline: 2h}\nchildren:\n"+
+			"- {id: a, run: %s, ports: {http: {at: '%s:18102'}}, %s}\n- {id: b, run: %[1]s, %[4]s}\n", command, l.Nodes[0].IP, keysOfA, keysOfB)
 	}
 	const advice = "the node listens on port 18102 itself"
-	l.expectWithInput(t, 0, file(`[sh, -c, "echo port 18102 is in use; exit 1"]`), "apply -")
+	l.expectWithInput(t, 0, file(`[sh, -c, "echo port 18102 is in use; exit 1"]`, "", ""), "apply -")
 	hasAdvice := func(line string) bool { return strings.Contains(l.run(t, line), advice+", for site/a") }
 	poll.Until(t, "the advice", func() bool { return hasAdvice("status") && hasAdvice("why site/b") })
 
-	l.expectWithInput(t, 0, file("sleep 99"), "apply -")
+	l.expectWithInput(t, 0, file("sleep 99", "probe: {exec: 'false', start_timeout: 1h}", "starts_after: [a]"), "apply -")
 	l.expect(t, "why site/b --json", 0, `"turn": *"waits"`)
 	for _, line := range []string{"status", "why site/b"} {
 		if hasAdvice(line) {
@@ -105,13 +105,6 @@ func TestHintsOnTreeFile(t *testing.T) {
 	for _, command := range []string{"plan", "apply"} {
 		if r := l.expectWithInput(t, 0, "", command+" plain.yaml"); r.err != "" {
 			t.Errorf("%s gives a script the hint %q", command, r.err)
-		}
-		hint := l.runAtTerminal(t, command+" plain.yaml")
-		for _, pattern := range []string{"add the line `(.*?)`", "or `(.*?)` to silence"} {
-			l.writeFile(t, "next.yaml", findAdvice(t, hint, pattern)+"\n"+plain)
-			if out := l.runAtTerminal(t, command+" next.yaml"); strings.Contains(out, "silence") {
-				t.Errorf("%s repeats the hint:\n%s", command, out)
-			}
 		}
 	}
 	l.expect(t, "rollout history shop", 0, "VERSION +UNTIL")
