@@ -35,7 +35,7 @@ func (a *Agent) foldersOf(path, instance string, p *tree.Program, shared *tree.V
 }
 
 // listUsesOfVolume returns claim.Volume.AllUses for a shared volume of p. shared is nil if the leader runs version 0.8. The volume
-// then waits for the content of p, and for that of any child that writes to all of it.
+// then waits for the content of p, and for the content of any child that writes to the whole volume.
 func listUsesOfVolume(name string, p *tree.Program, shared *tree.VolumeUses) []tree.VolumeUse {
 	if shared == nil {
 		shared = &tree.VolumeUses{List: []tree.VolumeUse{{Volume: name, Content: tree.UnknownContent}}}

@@ -19,7 +19,7 @@ import (
 )
 
 // This file chooses the backup for `volumes restore`. Time decides only among the backups of one volume, because the newest
-// backup with a name may be that of a rehearsal.
+// backup with a name may belong to a rehearsal.
 
 // repositoryGlance is how long restore waits for the repository if it has a copy on a node anyway.
 const repositoryGlance = 3 * time.Second

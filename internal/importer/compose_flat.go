@@ -234,7 +234,7 @@ func (s *composeService) mustShareVolume(m composedata.Mount) bool {
 }
 
 // chooseUpdateOrder gives replicas: 1 to a service whose new version starts before its old version stops. A database
-// or a cache does so only on request, because its two processes would have different data.
+// or a cache starts first only on request, because its two processes would have different data.
 func (s *composeService) chooseUpdateOrder() {
 	own := s.extension()
 	if !s.p.isFlat() || s.c.valueOf("replicas")+s.c.valueOf("each_node") != "" || s.mustFinish {

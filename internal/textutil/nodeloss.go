@@ -46,7 +46,7 @@ func MayStillServe(node string) string {
 	return "its program may still be serving, so " + node + " must be powered off before you replace the volume"
 }
 
-// KeepsCopy says what becomes of the data of a volume that is replaced or removed while its node does not answer.
+// KeepsCopy says what happens to the data of a volume that is replaced or removed while its node does not answer.
 func KeepsCopy(node string) string {
 	return "if " + node + " returns with the data, it keeps that copy until you delete it, and `selfware-node status` says where"
 }

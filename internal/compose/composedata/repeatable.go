@@ -102,7 +102,7 @@ func (pl *planner) keepVolume(u *use, v tree.Volume, running *tree.Program) {
 	}
 	key := u.source.key + v.Path[len(u.Target):]
 	mayBeFile := v.Subfolder == filepath.Base(key) && pl.sources[key] != nil && !pl.isInsideMount(key)
-	if mayBeFile && !isPresent(key) { // its name need not look like that of a file
+	if mayBeFile && !isPresent(key) { // its name need not look like a file name
 		pl.sources[key].isFile = true
 	}
 	isWhole := v.Subfolder == "" || mayBeFile && pl.sources[key].isFile

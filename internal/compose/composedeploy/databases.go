@@ -14,7 +14,7 @@ import (
 )
 
 // This file recognizes databases and caches, so that they run once and their ports stay closed. It knows more of them than
-// composedata.IsDatabase, which decides what becomes of stored files, and therefore cannot grow.
+// composedata.IsDatabase, which decides what happens to stored files, and therefore cannot grow.
 
 // databaseServer describes a common database or cache. Its images have no registry and no tag. Both lists are separated by
 // spaces, and begin with the usual name.
@@ -81,7 +81,7 @@ func isUsualDatabasePort(s *compose.Service, port compose.Port) bool {
 	return slices.ContainsFunc(databaseServers, func(server databaseServer) bool { return server.listensOn(s, port) })
 }
 
-// startsDatabase reports whether the command or a data folder of a service is that of a database.
+// startsDatabase reports whether the command or a data folder of a service belongs to a database.
 func startsDatabase(s *compose.Service) bool {
 	command := slices.Concat(s.Entrypoint.Words, s.Command.Words)
 	return slices.ContainsFunc(databaseServers, func(server databaseServer) bool { return server.isStartedBy(command) }) ||
@@ -110,7 +110,7 @@ func findBaseImage(dockerfile string) (image string) {
 	return image
 }
 
-// recognizeDatabase reports whether the image, the command or a data folder of a program is that of a database. usualPort is 0
+// recognizeDatabase reports whether the image, the command or a data folder of a program belongs to a database. usualPort is 0
 // if only the folder is known.
 func recognizeDatabase(p *tree.Program) (usualPort int, found bool) {
 	c := containerOf(p)

@@ -28,7 +28,7 @@ func outsideRoute(keeperPID int) *netlink.Route {
 // route when the keeper exits.
 func AddOutsideRoute(keeperPID int) error { return netlink.RouteReplace(outsideRoute(keeperPID)) }
 
-// removeUnusedOutsideRoutes removes the routes of keepers that have exited, and that of this process.
+// removeUnusedOutsideRoutes removes the routes of keepers that have exited, and the route of this process.
 func removeUnusedOutsideRoutes() error {
 	// One lookup is cheaper than a list of all routes.
 	if best, _ := netlink.RouteGet(netmap.OutsideClient.AsSlice()); len(best) == 0 || best[0].Type != unix.RTN_LOCAL {

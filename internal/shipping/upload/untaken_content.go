@@ -23,7 +23,7 @@ import (
 // maxNamedFiles limits the files that one message names.
 const maxNamedFiles = 10
 
-// untakenFiles is the difference between the first content of a use and that of the running revision.
+// untakenFiles is the difference between a use's first content in the new revision and in the running revision.
 type untakenFiles struct {
 	changed, added, removed fileList
 	// uncovered has the files that the running child gets from another mount, which goes away.
