@@ -295,7 +295,7 @@ bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench LocalAutoRemove -benchtime 1x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/1000$$' -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/100000' -benchtime 5x
-	$(GO) test ./function/table -run '^$$' -bench Start -benchtime 1000x
+	$(GO) test ./internal/agent/table -run '^$$' -bench Start -benchtime 1000x
 
 # A run of all rows writes the table in docs/internals/benchmarks.md. A run of some rows only prints them.
 bench: build

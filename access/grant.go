@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 // Role is a level of access. Each role includes the rights of all lower roles.

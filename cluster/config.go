@@ -12,8 +12,8 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/link/lineage"
+	"github.com/selfware/selfware/internal/base/lineage"
+	"github.com/selfware/selfware/internal/model/link"
 )
 
 // Gossip is the part of package gossip that the cluster uses.

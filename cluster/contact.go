@@ -8,10 +8,10 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/profiles"
-	"github.com/selfware/selfware/keys"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/metrics"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/decide/profiles"
+	"github.com/selfware/selfware/internal/model/link"
 )
 
 // contact is what the leader knows directly about a node: from the node's session, and from probes of

@@ -6,10 +6,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/profiles"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/decide/profiles"
 )
 
 // adjustElectionTimeout gives a candidate as much time as the disks need. A voter writes to disk twice

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/mirror/record"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/mirror/record"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // When the leader's process dies and its machine stays up, the voters need not wait for raft's timeout.

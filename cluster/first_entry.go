@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // prepareState commits what a state needs before a leader may work with it. Usually that is nothing.

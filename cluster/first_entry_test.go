@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
 )
 
 // TestNewClusterServesOnlyAfterItsFirstEntry: an empty state has level 0, so a leader that served from it

@@ -12,9 +12,9 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/unseal"
-	"github.com/selfware/selfware/keys"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/decide/unseal"
+	"github.com/selfware/selfware/internal/model/link"
 )
 
 // This file handles the keys of the cluster (package keys). The leader creates them and sends each node

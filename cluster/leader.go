@@ -11,10 +11,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/tree"
 )
 

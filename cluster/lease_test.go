@@ -7,12 +7,12 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/mirror/record"
 	"github.com/selfware/selfware/internal/test/statetest"
-	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // voteHandoverTimeout is how long a node that leaves waits for another one to take over its vote.

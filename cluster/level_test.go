@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
 

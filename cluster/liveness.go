@@ -11,11 +11,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // livenessChecks is the result of the leader's last check of all nodes. That check costs time for each

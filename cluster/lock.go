@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/keys"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/tree"
 )
 

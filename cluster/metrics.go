@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/metrics"
+	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/tree/message"
 )
 

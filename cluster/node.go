@@ -14,15 +14,15 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/function"
-	"github.com/selfware/selfware/internal/process/linux"
-	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/keys"
-	"github.com/selfware/selfware/metrics"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/base/linux"
+	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // Node is this machine's part of the cluster: its replica of the state, its vote, and the

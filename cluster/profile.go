@@ -3,10 +3,10 @@ package cluster
 import (
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/profiles"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/decide/profiles"
 )
 
 // An operator changes the profile by editing the settings of each node, in any order. So a node may hold a lease that is

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/metrics"
+	"github.com/selfware/selfware/internal/base/metrics"
 )
 
 var (

@@ -12,13 +12,13 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // Recover makes a node the only voter of its cluster. Use it when the majority is lost permanently. The

@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/unseal"
+	"github.com/selfware/selfware/internal/decide/unseal"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/model/link"
 )
 
 // What happens when replicas differ (P9).

@@ -8,10 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/statetest"
-	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // replica implements raft.FSM with an fsm.Machine, and notifies watchers of each change. An entry or

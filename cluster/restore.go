@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/unseal"
+	"github.com/selfware/selfware/internal/decide/unseal"
 )
 
 // restoreTimeout is how long the followers may take to receive a restored state.

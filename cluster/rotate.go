@@ -8,8 +8,8 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/unseal"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/decide/unseal"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/unseal"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/decide/unseal"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/internal/decide"
 )
 
-// shipping is the leader's side of files and volumes. Package internal/shipping/leader implements it and describes its methods.
+// shipping is the leader's side of files and volumes. Package internal/leader implements it and describes its methods.
 type shipping interface {
 	decide.FileIndex
 	BeginTerm(ctx context.Context, term uint64) (run func())

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // TestSlowFollowersKeepTheirLeader: each write of both followers takes longer than the leader's

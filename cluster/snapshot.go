@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/process/priority"
+	"github.com/selfware/selfware/internal/base/priority"
 )
 
 // pendingSnapshot is a state that raft writes to a snapshot in the background. If raft installs another

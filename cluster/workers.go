@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/keys"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/tree"
 )
 

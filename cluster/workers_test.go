@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
 )
 
 // worker enrolls a worker node at the machine of a number, and starts it. It knows only n1.

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/base/cmdline"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/process/priority"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/priority"
 )
 
 // checkLoadProtection checks whether this node has precedence over its children. There is no finding for a node that

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/deploy"
-	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/base/cmdline"
 )
 
 // unitFolders lists the folders in which systemd looks for units, highest priority first.

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/base/linux"
 )
 
 // lockRetryInterval is how long a process waits before it tries to take the lock again. Polling is

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file holds the settings and the certificates of HTTPS sites, and checks the URLs of a tree against the rest of the
-// cluster. Package internal/https/issuer decides when a certificate changes.
+// cluster. Package internal/leader/issuer decides when a certificate changes.
 
 // maxCertificates leaves room for the certificates of hosts that no tree has any more.
 const maxCertificates = 2 * site.MaxHosts

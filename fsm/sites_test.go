@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"

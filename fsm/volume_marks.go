@@ -9,7 +9,7 @@ import (
 // This file lets a node notice that its copy of a volume was put back to an earlier state (P23).
 //
 // A generation changes only in a transfer, so a snapshot of the disk usually has the current generation. Therefore the
-// home also keeps a counter in its copy, the mark, and raises it as the volume is used (package internal/shipping/volume). The
+// home also keeps a counter in its copy, the mark, and raises it as the volume is used (package internal/storage/volume). The
 // state records a mark only after it is on the home's disk. So the current copy always has at least the recorded mark,
 // and a copy with a lower mark is an older copy.
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/journal"
+	"github.com/selfware/selfware/internal/base/journal"
 )
 
 const (

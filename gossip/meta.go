@@ -6,7 +6,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 	"github.com/hashicorp/memberlist"
 
-	"github.com/selfware/selfware/link/lineage"
+	"github.com/selfware/selfware/internal/base/lineage"
 )
 
 // Meta describes a node to all others. Encoded, it has at most 512 bytes.

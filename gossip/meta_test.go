@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/selfware/selfware/link/lineage"
+	"github.com/selfware/selfware/internal/base/lineage"
 )
 
 // TestManyStartsInARowAreNoCopies: a node that ends again and again, before its cluster has accepted

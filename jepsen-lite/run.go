@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/jepsen-lite/check"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/model/netmap"
 )
 
 // storeInitialRange writes the range of `init --container-range` into the log, as soon as this node leads its new cluster. It

@@ -11,14 +11,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/journal"
-	"github.com/selfware/selfware/keeper"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/journal"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/process/keeper"
+	"github.com/selfware/selfware/internal/server/api"
 )
 
 // Machine describes this machine for package doctor, as seen from a process other than the node in dir.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/shipping/restic"
-	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/storage/restic"
 )
 
 const backupCheck = "backup"

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/mirror/drbd"
-	"github.com/selfware/selfware/internal/mirror/tunnel"
-	"github.com/selfware/selfware/internal/shipping/store/host"
+	"github.com/selfware/selfware/internal/storage/mirror/drbd"
+	"github.com/selfware/selfware/internal/storage/mirror/tunnel"
+	"github.com/selfware/selfware/internal/storage/store/host"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/container/mesh"
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/container/nodenet"
-	"github.com/selfware/selfware/internal/container/uplink"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/network/mesh"
+	"github.com/selfware/selfware/internal/network/nodenet"
+	"github.com/selfware/selfware/internal/network/uplink"
 )
 
 // networkCheck is the name of doctor's check of the containers' network.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/container/nodenet"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/network/nodenet"
 )
 
 func TestDoctorFindsFaultsOfContainerNetwork(t *testing.T) {

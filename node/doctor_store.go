@@ -6,9 +6,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/shipping/store"
-	"github.com/selfware/selfware/internal/shipping/store/host"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/storage/store"
+	"github.com/selfware/selfware/internal/storage/store/host"
 )
 
 // storeCheck is the name of doctor's check of the store.

@@ -15,14 +15,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/agent"
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/function"
-	"github.com/selfware/selfware/function/table"
-	"github.com/selfware/selfware/keeper/leftover"
-	"github.com/selfware/selfware/runner"
-	"github.com/selfware/selfware/runner/logs"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/agent/table"
+	"github.com/selfware/selfware/internal/process/keeper/leftover"
+	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/process/runner/logs"
+	"github.com/selfware/selfware/internal/server/api"
 )
 
 // Embed configures Start. Dir is required.

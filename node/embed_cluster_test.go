@@ -10,8 +10,8 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster"
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/profiles"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/decide/profiles"
 )
 
 // An embedded node that joins without Options.Profile gets the profile of its cluster, as with the command join. But it must

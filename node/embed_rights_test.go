@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/network/ownnode"
+	"github.com/selfware/selfware/internal/base/ownnode"
 )
 
 // TestOnlyTheGoClientOfAnEmbeddingProgramIsAdmin checks that the rights come from the socket. A TCP connection gives none, even

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/selfware/selfware/internal/process/execstream"
-	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/internal/base/execstream"
+	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
 )
 

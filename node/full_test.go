@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/link/lineage"
+	"github.com/selfware/selfware/internal/base/lineage"
 )
 
 // TestStartOnAFullDisk: an agent that starts while the disk is full can count its start, as long as

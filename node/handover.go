@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // In a handover, such as an upgrade, this process ends and the children keep running for the next

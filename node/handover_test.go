@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // slowNode has the parts of a real node, each replaced by one that takes a given time to end.

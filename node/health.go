@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/operator/notice"
-	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/supervisor/health"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/keys"
-	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/model/link"
 )
 
 // Files of the data dir.

@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/network/ssh"
-	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/internal/base/ssh"
+	"github.com/selfware/selfware/internal/process/runner"
 )
 
 // openListeners listens on the cluster port and the API port. The keeper gets a copy of the cluster

@@ -6,14 +6,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/mirror/drbd"
-	"github.com/selfware/selfware/internal/mirror/exchange"
-	"github.com/selfware/selfware/internal/mirror/local"
-	"github.com/selfware/selfware/internal/process/linux"
-	"github.com/selfware/selfware/internal/shipping/volume"
+	"github.com/selfware/selfware/internal/base/linux"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/leader/mirror/exchange"
+	"github.com/selfware/selfware/internal/storage/mirror/drbd"
+	"github.com/selfware/selfware/internal/storage/mirror/local"
+	"github.com/selfware/selfware/internal/storage/volume"
 )
 
 // mirrorParts are the two sides of mirrored volumes: the node's own devices, and its answers while it leads.

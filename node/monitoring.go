@@ -10,14 +10,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/operator/childreport"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/metrics"
-	"github.com/selfware/selfware/notify"
-	"github.com/selfware/selfware/usage"
+	"github.com/selfware/selfware/internal/agent/childreport"
+	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/leader/notify"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/internal/status/usage"
 )
 
 var processStart = time.Now()

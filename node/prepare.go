@@ -16,9 +16,9 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/shipping/store"
-	"github.com/selfware/selfware/internal/shipping/store/host"
-	"github.com/selfware/selfware/keeper/leftover"
+	"github.com/selfware/selfware/internal/process/keeper/leftover"
+	"github.com/selfware/selfware/internal/storage/store"
+	"github.com/selfware/selfware/internal/storage/store/host"
 )
 
 // Init prepares a data dir for the first node of a new cluster. An already prepared data dir is used as

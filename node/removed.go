@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/base/linux"
 )
 
 // RemovedError means that the cluster no longer accepts this node, so that every start of the node

@@ -8,9 +8,9 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/tree"
 )
 

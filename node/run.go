@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/selfware/selfware/internal/release"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // part is a component that runs for as long as the node runs.

@@ -15,9 +15,9 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/process/linux"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/linux"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/netmap"
 )
 
 // Format is the version of the data dir that this build reads and writes.

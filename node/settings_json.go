@@ -11,8 +11,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/textutil/textfile"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/base/textutil/textfile"
 )
 
 // settingsFile is the text of node.json. People edit it, so its errors have a line, a column and a cause.

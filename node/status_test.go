@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/internal/process/runner"
 )
 
 // TestStatusLine: one line says how many children run, what is wrong, and who leads.

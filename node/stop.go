@@ -5,11 +5,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/agent"
-	"github.com/selfware/selfware/cluster/decide"
-	"github.com/selfware/selfware/internal/stoporder"
-	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/decide/stoporder"
+	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
 // This file stops the children when the node stops.

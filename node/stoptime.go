@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
 // systemctlTimeout limits the call of systemctl.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
 func TestUnitOf(t *testing.T) {

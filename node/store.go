@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/shipping/leader"
-	"github.com/selfware/selfware/internal/shipping/store/host"
-	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/leader"
+	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/storage/store/host"
 	"github.com/selfware/selfware/tree"
 )
 

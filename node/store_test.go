@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/shipping/store"
-	"github.com/selfware/selfware/internal/shipping/volume"
+	"github.com/selfware/selfware/internal/storage/store"
+	"github.com/selfware/selfware/internal/storage/volume"
 )
 
 // makeStoreWithVolume creates what a store with one volume has on disk.

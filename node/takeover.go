@@ -15,11 +15,11 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/release"
-	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/process/runner"
 )
 
 // This file decides whether this release may take over a running node from the previous release. It only reads the data

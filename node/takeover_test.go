@@ -10,7 +10,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // dataDirWithLevels returns the data dir of a node without peers, whose log raises the level to each of levels.

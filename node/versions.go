@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/selfware/selfware/internal/operator/peerversion"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/answers/peerversion"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // This version must not run beside one that is older than the previous release. So until a recent leader has accepted it, a

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/test/loopback"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
 )
 
 // Worker reports whether these are the settings of a worker node.

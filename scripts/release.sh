@@ -27,7 +27,7 @@ version_of_commit() {
 		echo "$tag"
 		return
 	fi
-	source=$(sed -n 's/^const sourceVersion = "\(.*\)"$/\1/p' cmd/selfware-node/version.go)
+	source=$(sed -n 's/^const sourceVersion = "\(.*\)"$/\1/p' internal/cli/version.go)
 	commit=$(git describe --always --exclude '*' --abbrev=12 --dirty=.dirty) || return
 	echo "v$source+$(date +%Y%m%d%H%M%S -d "@$SOURCE_DATE_EPOCH").$commit"
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/expand"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/tree"
 )
 

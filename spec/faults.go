@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 // MaxFaults is how many faults a plan may have.

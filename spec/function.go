@@ -1,8 +1,8 @@
 package spec
 
 import (
-	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/fields"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/fields"
 )
 
 // processKeys are keys for processes only, not for functions.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/selfware/selfware/internal/textutil/textfile"
+	"github.com/selfware/selfware/internal/base/textutil/textfile"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

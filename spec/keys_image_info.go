@@ -3,7 +3,7 @@ package spec
 import (
 	"slices"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/schedule"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/schedule"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"
 )

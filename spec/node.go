@@ -3,7 +3,7 @@ package spec
 import (
 	"fmt"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 // valueType is the type of a YAML value.

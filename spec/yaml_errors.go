@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

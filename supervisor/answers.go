@@ -3,7 +3,7 @@ package supervisor
 import (
 	"time"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -12,7 +12,7 @@ import (
 // A node that shuts down hands its workers on, and cannot know that the other nodes will stop too. So the workers pile up
 // on the last node. To undo that, a worker remembers the first node that it had to leave. If the node that took it over
 // restarts soon after, the worker does not restart there, but waits for a node. The leader then sends it back
-// (cluster/decide/returns.go).
+// (internal/decide/returns.go).
 
 // departureLifetime is how long a departure counts. It covers nodes that begin to stop within a minute, and need another
 // minute for their children. Cluster time stands still while the cluster is off.

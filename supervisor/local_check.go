@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/selfware/selfware/internal/process/childcheck"
+	"github.com/selfware/selfware/internal/base/childcheck"
 	"github.com/selfware/selfware/tree"
 )
 

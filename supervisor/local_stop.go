@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/process/grace"
+	"github.com/selfware/selfware/internal/base/grace"
 	"github.com/selfware/selfware/tree"
 )
 

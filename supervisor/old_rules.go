@@ -1,6 +1,6 @@
 package supervisor
 
-import "github.com/selfware/selfware/internal/release"
+import "github.com/selfware/selfware/internal/base/release"
 
 // The files old_rules*.go have everything that earlier releases did differently. You need not read them to understand what
 // a cluster does today.

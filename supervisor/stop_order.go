@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/dependency"
+	"github.com/selfware/selfware/internal/base/dependency"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 )
 
 // MaxSecretName is the longest name of a secret, and MaxSecret its largest value, in bytes.

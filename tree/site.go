@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 )
 
 // Site makes a port of a worker reachable at URLs. It is not part of the Program, so changing it restarts nothing.

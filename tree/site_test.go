@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 )
 
 func TestValidateSites(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/action"
-	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/action"
 )
 
 // ErrAction is the error of an Action that makes no sense in any state.

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // checkQuorum counts nodes and voters, and reports a problem if there is no leader.

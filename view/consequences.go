@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -46,7 +47,7 @@ func (f *finding) keepsFromServing(path string) bool {
 	if path == "" || f.Down == 0 && !f.isLoss() && f.downUsedChild == "" {
 		return false
 	}
-	isPart := func(other string) bool { return isAtOrBelow(path, other) }
+	isPart := func(other string) bool { return paths.IsWithin(other, path) }
 	return isPart(f.Path) || slices.ContainsFunc(f.Affects, isPart)
 }
 

@@ -1,7 +1,7 @@
 package view_test
 
 import (
-	"github.com/selfware/selfware/internal/operator/lostnode"
+	"github.com/selfware/selfware/internal/answers/lostnode"
 	"github.com/selfware/selfware/view"
 )
 

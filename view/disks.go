@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/diskreport"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/tree"
 )
 

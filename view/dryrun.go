@@ -6,8 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -89,12 +90,6 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 // isVisible reports whether a reader who is restricted to onlyTree may see a path. "" means all trees.
 func isVisible(onlyTree, path string) bool { return onlyTree == "" || tree.TreeName(path) == onlyTree }
 
-// isAtOrBelow reports whether path is top or below it.
-func isAtOrBelow(top, path string) bool {
-	rest, ok := strings.CutPrefix(path, top)
-	return ok && (rest == "" || rest[0] == '/')
-}
-
 // setSteps fills p.Steps with the first steps, and numbers their rounds consecutively.
 func (p *Preview) setSteps(steps []step, names Names) {
 	p.Steps = []Step{}
@@ -121,7 +116,7 @@ func (p *Preview) setCountsAndTexts(a Action, steps []step) {
 		if s.Does == copies || s.Does == keeps {
 			continue
 		}
-		if !touched[s.Path] && !isAtOrBelow(a.Target, s.Path) {
+		if !touched[s.Path] && !paths.IsWithin(s.Path, a.Target) {
 			others++
 		}
 		touched[s.Path] = true

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )

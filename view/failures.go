@@ -1,6 +1,7 @@
 package view
 
 import (
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -9,7 +10,7 @@ import (
 
 // findCulprit follows a decision about a supervisor down to the worker whose exit caused it.
 func (w *treeWalk) findCulprit(d tree.Decision) (supervisor.Inspected, tree.Decision, bool) {
-	for d.Cause.Path != d.Path && isAtOrBelow(d.Path, d.Cause.Path) {
+	for d.Cause.Path != d.Path && paths.IsWithin(d.Cause.Path, d.Path) {
 		c, ok := w.t.Find(d.Cause.Path)
 		if !ok {
 			break

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/operator/notice"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )

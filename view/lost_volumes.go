@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/mirror/status"
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/diskreport"
-	"github.com/selfware/selfware/internal/shipping/volumestatus"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/status/mirror/status"
 	"github.com/selfware/selfware/supervisor"
 )
 

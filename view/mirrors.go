@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/mirror/record"
-	"github.com/selfware/selfware/internal/mirror/status"
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/notice"
-	"github.com/selfware/selfware/internal/shipping/volumestatus"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/status/mirror/status"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )

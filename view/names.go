@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/selfware/selfware/internal/operator/notice"
+	"github.com/selfware/selfware/internal/model/notice"
 )
 
 func TestOtherWarningsDoNotHideAPostedWarning(t *testing.T) {

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -102,7 +103,7 @@ func (w *treeWalk) serves(path string) bool {
 func (w *treeWalk) findDownUsedChild(c supervisor.Inspected) string {
 	for _, use := range c.Spec().Program.Used() {
 		a := w.v.Address(use)
-		if a != nil && isVisible(w.r.Tree, a.Path) && !isAtOrBelow(c.Pool(), a.Path) && !w.serves(a.Path) {
+		if a != nil && isVisible(w.r.Tree, a.Path) && !paths.IsWithin(a.Path, c.Pool()) && !w.serves(a.Path) {
 			return a.Path
 		}
 	}

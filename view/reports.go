@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/operator/diskreport"
-	"github.com/selfware/selfware/internal/operator/notice"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -111,9 +112,9 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 func matchTargets(v fsm.View, cmd fsm.Command) func(path string) bool {
 	switch {
 	case cmd.Verb != nil:
-		return func(path string) bool { return isAtOrBelow(cmd.Verb.Path, path) }
+		return func(path string) bool { return paths.IsWithin(path, cmd.Verb.Path) }
 	case cmd.Scale != nil:
-		return func(path string) bool { return isAtOrBelow(cmd.Scale.Path, path) }
+		return func(path string) bool { return paths.IsWithin(path, cmd.Scale.Path) }
 	case cmd.Node != nil:
 		nodeOf := maps.Clone(v.Where())
 		return func(path string) bool { return nodeOf[path] == cmd.Node.ID }

@@ -3,9 +3,9 @@ package view
 import (
 	"slices"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/mirror/status"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/status/mirror/status"
 	"github.com/selfware/selfware/tree"
 )
 

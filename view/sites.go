@@ -6,9 +6,10 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/https/sitestatus"
-	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/status/sitestatus"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -132,7 +133,7 @@ func (s *survey) nameSiteInItsOutage(st *sitestatus.Status) {
 		return
 	}
 	for _, f := range s.findings {
-		if f.Severity == Act && f.Down > 0 && slices.ContainsFunc(f.Affects, func(path string) bool { return isAtOrBelow(path, st.Child()) }) {
+		if f.Severity == Act && f.Down > 0 && slices.ContainsFunc(f.Affects, func(path string) bool { return paths.IsWithin(st.Child(), path) }) {
 			f.siteDown = cmp.Or(f.siteDown, st.Key())
 			return
 		}

@@ -3,9 +3,9 @@ package view
 import (
 	"path"
 
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/notice"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/notice"
 )
 
 // This file describes the copy that a node has kept, because its volume was replaced or removed without that node.

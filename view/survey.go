@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/tree"
 )
 

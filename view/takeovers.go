@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/mirror/status"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/status/mirror/status"
 )
 
 // announceTakeovers adds to the finding about a lost or unreachable node which standbys take over its volumes, and when.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/operator/grantterms"
+	"github.com/selfware/selfware/internal/status/grantterms"
 	"github.com/selfware/selfware/tree/message"
 )
 

@@ -3,8 +3,8 @@ package view
 import (
 	"fmt"
 
-	"github.com/selfware/selfware/cluster/decide"
-	"github.com/selfware/selfware/internal/compose/twins"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/twins"
 )
 
 // checkSpreadOfTwins reports Compose services with the same image that share a node, although a node without such a service

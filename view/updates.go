@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )

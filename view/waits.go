@@ -6,10 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -300,7 +301,7 @@ func (w *treeWalk) findAwaitedTreeCause(c supervisor.Inspected) *finding {
 func (w *treeWalk) causeBelow(path string) *finding {
 	var worst startGroup
 	for i := 0; w != nil && i < len(w.causes); i++ {
-		if f := w.causes[i]; slices.ContainsFunc(f.Affects, func(p string) bool { return isAtOrBelow(path, p) }) {
+		if f := w.causes[i]; slices.ContainsFunc(f.Affects, func(p string) bool { return paths.IsWithin(p, path) }) {
 			worst.recordObstacle(f)
 		}
 	}

@@ -1,11 +1,11 @@
 package apitype
 
 import (
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/operator/diskreport"
-	"github.com/selfware/selfware/internal/operator/notice"
-	"github.com/selfware/selfware/usage"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/view"
 )
 

@@ -3,7 +3,7 @@ package apitype
 import (
 	"time"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 )
 
 // URLSettings are the settings for all URLs of a cluster.

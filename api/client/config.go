@@ -11,7 +11,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/selfware/selfware/internal/network/ownnode"
+	"github.com/selfware/selfware/internal/base/ownnode"
 	"github.com/selfware/selfware/supervisor/breaker"
 )
 

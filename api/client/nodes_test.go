@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/internal/test/fakeapi"
-	"github.com/selfware/selfware/keys"
 )
 
 // caOf returns a new CA, and its certificate in PEM.

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/internal/network/certchain"
+	"github.com/selfware/selfware/internal/base/certchain"
 )
 
 // tlsConfig returns the TLS configuration, or nil if connections are not encrypted.

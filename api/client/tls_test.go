@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/internal/test/fakeapi"
-	"github.com/selfware/selfware/keys"
 )
 
 func orPanic[T any](v T, err error) T {

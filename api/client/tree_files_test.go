@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // connectToPreviousRelease returns a client of a node that sends no level in its answers.

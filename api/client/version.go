@@ -10,7 +10,7 @@ import (
 	"strconv"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // This file refuses nodes that run a release before the previous one. Each node is checked once.

@@ -5,7 +5,7 @@ import (
 	"net"
 	"sync"
 
-	"github.com/selfware/selfware/internal/network/netconn"
+	"github.com/selfware/selfware/internal/base/netconn"
 )
 
 // Conn is an authenticated connection.

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // DefaultHandshakeTimeout is the HandshakeTimeout of Config and Dialer.

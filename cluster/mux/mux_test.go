@@ -16,7 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/journal"
+	"github.com/selfware/selfware/internal/base/journal"
 )
 
 var testKey = []byte("0123456789abcdef0123456789abcdef")

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/selfware/selfware/metrics"
+	"github.com/selfware/selfware/internal/base/metrics"
 )
 
 // openConns holds the connections that were passed on and are still open.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/metrics"
+	"github.com/selfware/selfware/internal/base/metrics"
 )
 
 // How long this side waits for the peer of a handshake while other handshakes need its slot.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
 )
 
 // Worker nodes fetch files, and can be the home of a volume. The join token is not enough.

@@ -12,8 +12,8 @@ import (
 	"net"
 	"sync"
 
-	"github.com/selfware/selfware/internal/network/netconn"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/base/netconn"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
 )
 
 // Keys are a node's part of its cluster's keys.

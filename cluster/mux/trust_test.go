@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/base/keys"
 )
 
 // keyed is a cluster that has keys.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/selfware/selfware/journal"
+	"github.com/selfware/selfware/internal/base/journal"
 )
 
 // routineMessages are warnings and errors of raft about normal steps of its protocol. They appear

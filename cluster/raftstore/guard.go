@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/internal/process/priority"
+	"github.com/selfware/selfware/internal/base/priority"
 )
 
 // backend is the underlying store: disk or memory.

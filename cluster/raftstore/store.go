@@ -14,8 +14,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/internal/process/linux"
-	"github.com/selfware/selfware/journal"
+	"github.com/selfware/selfware/internal/base/journal"
+	"github.com/selfware/selfware/internal/base/linux"
 )
 
 const (

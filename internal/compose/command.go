@@ -7,7 +7,7 @@ import (
 
 	"github.com/mattn/go-shellwords"
 
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 // Command is an entrypoint, a command, or the command of a hook.

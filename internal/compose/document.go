@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/textutil/textfile"
+	"github.com/selfware/selfware/internal/base/textutil/textfile"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/compose/composeenv"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/composeenv"
 )
 
 const projectNameVariable = "COMPOSE_PROJECT_NAME"

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/base/linux"
 )
 
 // diskSize is the size of each node's disk, in bytes. A store leaves 1 GiB free, so its disk is larger. Only what is

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/node"
 )

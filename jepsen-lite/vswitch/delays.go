@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // delayQueue sends packets when they are due. One goroutine sends all of them, so that they leave in the

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 

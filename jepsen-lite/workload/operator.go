@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/shipping/upload"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/jepsen-lite/witness"
 )

@@ -32,8 +32,8 @@ cluster="$core placement fsm cluster gossip link agent node internal/test/lab"
 processes='keeper runner internal/process'
 commands='cmd api view internal/operator'
 images='internal/container internal/shipping internal/test/imagetest'
-importer='internal/importer internal/compose internal/treefile spec'
-mirrors_changed='has_changed internal/mirror internal/shipping/volume internal/test/mirrortest fsm/mirror* fsm/volume*
+importer='internal/compose/importer internal/compose internal/treefile spec'
+mirrors_changed='has_changed internal/mirror internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
 	cluster/decide/mirror* cluster/decide/volume*'
 
 suite test 4 "$everyday" .
@@ -70,10 +70,10 @@ suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nod
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster relay internal/shipping examples internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
-	'fsm cluster/decide runner internal/shipping internal/test/daemontest internal/test/restserver'
+	'fsm internal/decide runner internal/shipping internal/test/daemontest internal/test/restserver'
 suite test-network 5 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
 	"$cluster relay runner internal/container internal/shipping internal/test/nettest"
-suite verdicts 1 '' 'internal/https/verdict internal/https/site' scripts/go-test.sh ./internal/https/verdict -seeds 1000
+suite verdicts 1 '' 'internal/decide/verdict internal/base/site' scripts/go-test.sh ./internal/decide/verdict -seeds 1000
 suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
 app_row() {
@@ -94,7 +94,7 @@ suite test-deploys/upgrade 5 "$containers git sqlite3" "$deploys_paths" run_make
 mirror_row() {
 	suite "test-mirror/$1" "$2" \
 		"$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
-		'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress' \
+		'fsm cluster agent node keeper internal/mirror internal/storage/volume internal/test/mirrortest internal/test/wordpress' \
 		run_make test-mirror ONLY="$3"
 }
 mirror_row basics 9 'FailoverReturn|FreezeEndsWithTheLease|StoredMirror'

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/selfware/selfware/internal/network/proxyproto"
+	"github.com/selfware/selfware/internal/base/proxyproto"
 )
 
 // GRPC passes if the server at Address (host:port, without TLS) reports SERVING for Service in

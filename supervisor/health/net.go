@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/selfware/selfware/internal/network/proxyproto"
+	"github.com/selfware/selfware/internal/base/proxyproto"
 )
 
 // TCP passes if Address (host:port) accepts a connection.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/selfware/selfware/internal/process/childcheck"
+	"github.com/selfware/selfware/internal/base/childcheck"
 )
 
 var (

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/compose/composedata"
 )
 
@@ -161,7 +162,7 @@ func (d Docker) ListNestedVolumes() []NestedVolume {
 // findInnermostMount returns the mount that shows a path in a container, or the zero value.
 func findInnermostMount(mounts []composedata.Mount, target string) (found composedata.Mount) {
 	for _, m := range mounts {
-		if composedata.IsWithin(target, m.Target) && len(m.Target) > len(found.Target) {
+		if paths.IsWithin(target, m.Target) && len(m.Target) > len(found.Target) {
 			found = m
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/remote/gitindex"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -14,7 +16,7 @@ import (
 // fields of plan that warn about them.
 func (pl *planner) planChosenFolders(plan *Plan, running map[string]*tree.Program) {
 	for _, v := range pl.project.Other.Get(Extension).Items {
-		if s := pl.sources[resolveLinks(v.PathOf(v.Key))]; pl.isRepeatable && (s.kind == Data || s.kind == Scratch) {
+		if s := pl.sources[gitindex.ResolveLinks(v.PathOf(v.Key))]; pl.isRepeatable && (s.kind == Data || s.kind == Scratch) {
 			pl.copyCodeIntoFolder(plan, s, running)
 		}
 	}
@@ -34,7 +36,7 @@ func (pl *planner) copyCodeIntoFolder(plan *Plan, s *source, running map[string]
 				plan.StillCovering = append(plan.StillCovering, filepath.Join(s.path, name))
 			}
 		}
-	case pl.git.tracksAny(s.key), found.hasFirstContent:
+	case pl.git.TracksAny(s.key), found.hasFirstContent:
 		s.hasFirstContent = true
 	case len(code) > 0 && !found.isWritable && !hasDataTarget: // without git, the files may be data
 		plan.Hidden = append(plan.Hidden, filepath.Join(s.path, code[0]))
@@ -55,8 +57,8 @@ func (pl *planner) listCode(s *source) (names []string) {
 		key := filepath.Join(s.key, e.Name())
 		own := pl.sources[key]
 		isChosen := own != nil && own.kind != Other && (own.kind != Data || own.root != s.root)
-		canBeShipped := e.Type()&fs.ModeSymlink == 0 && tree.ValidMountFile(e.Name()) && !isDatabaseName(e.Name())
-		if !isChosen && canBeShipped && pl.isCommitted(key) && !slices.ContainsFunc(private, func(name string) bool { return resolveLinks(name) == key }) {
+		canBeShipped := e.Type()&fs.ModeSymlink == 0 && tree.ValidMountFile(e.Name()) && !gitindex.IsDatabaseName(e.Name())
+		if !isChosen && canBeShipped && pl.isCommitted(key) && !slices.ContainsFunc(private, func(name string) bool { return gitindex.ResolveLinks(name) == key }) {
 			names = append(names, e.Name())
 		}
 	}
@@ -78,7 +80,7 @@ func (pl *planner) findInRunningTree(s *source, code []string, running map[strin
 	found := runningFolder{isCovered: make(map[string]bool)}
 	for service, p := range running {
 		for _, u := range pl.uses[service] {
-			if u.source == nil || !IsWithin(s.key, u.source.key) {
+			if u.source == nil || !paths.IsWithin(s.key, u.source.key) {
 				continue
 			}
 			target := u.Target + s.key[len(u.source.key):]

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/remote/gitindex"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -57,7 +58,7 @@ func TestOnlyTrackedFilesAreFirstContent(t *testing.T) {
 	must(t, err)
 	for entries, want := range map[string]bool{"up up/default kept in": true, "up/own made app.db out loop": false} {
 		for entry := range strings.FieldsSeq(entries) {
-			if got := plan.IsFirstContent(resolveLinks(dir+"/pub"), entry); got != want {
+			if got := plan.IsFirstContent(gitindex.ResolveLinks(dir+"/pub"), entry); got != want {
 				t.Errorf("%s is shipped: %t", entry, got)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/git-pkgs/gitignore"
+	"github.com/selfware/selfware/internal/remote/gitindex"
 )
 
 // ignoreFiles has the patterns of .gitignore files. Unlike the index, these files are also in an archive of a commit.
@@ -26,7 +27,7 @@ func (f *ignoreFiles) readFile(dir string) string {
 	if dir != f.top && dir != "/" {
 		f.readFile(filepath.Dir(dir))
 	}
-	f.texts[dir] = strings.ReplaceAll(string(readRegularFile(filepath.Join(dir, ".gitignore"))), "\r", "")
+	f.texts[dir] = strings.ReplaceAll(string(gitindex.ReadRegularFile(filepath.Join(dir, ".gitignore"))), "\r", "")
 	f.patterns.AddPatterns([]byte(f.texts[dir]), dir[1:])
 	return f.texts[dir]
 }

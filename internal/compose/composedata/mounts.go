@@ -9,7 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/remote/gitindex"
 )
 
 // This file lists the mounts of each child. A service that mounts a folder must see all that is in it, so it also gets
@@ -71,7 +73,7 @@ func withoutRepeatedTargets(mounts []Mount) []Mount {
 func (pl *planner) listSourcesInside(s *source) (inside []*source) {
 	first, _ := slices.BinarySearch(pl.keys, s.key+"/")
 	for _, key := range pl.keys[first:] {
-		if !IsWithin(key, s.key) {
+		if !paths.IsWithin(key, s.key) {
 			break
 		}
 		inside = append(inside, pl.sources[key])
@@ -91,7 +93,7 @@ func (pl *planner) needsOwnMount(s *source) bool {
 // isCoveredAt reports whether another mount of the service hides a path inside the mount of u.
 func (u *use) isCoveredAt(relative string, taken []string) bool {
 	return slices.ContainsFunc(taken, func(other string) bool {
-		return len(other) > len(u.Target) && IsWithin(path.Join(u.Target, relative), other)
+		return len(other) > len(u.Target) && paths.IsWithin(path.Join(u.Target, relative), other)
 	})
 }
 
@@ -141,10 +143,10 @@ func leadsOnlyTo(dir string, paths []string) bool {
 	entries, _ := os.ReadDir(dir)
 	return !slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
 		name := filepath.Join(dir, entry.Name())
-		if _, isListed := slices.BinarySearch(paths, name); isListed || isPlaceholder(entry.Name()) {
+		if _, isListed := slices.BinarySearch(paths, name); isListed || gitindex.IsPlaceholder(entry.Name()) {
 			return false
 		}
-		return !hasPathInside(paths, name) || !leadsOnlyTo(name, paths)
+		return !gitindex.HasPathInside(paths, name) || !leadsOnlyTo(name, paths)
 	})
 }
 

@@ -4,14 +4,12 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/test/need"
 )
 
 // writeProject creates files in a new folder named shop. Git tracks those whose names begin with +.
@@ -143,31 +141,6 @@ func TestMistakesInTheExtension(t *testing.T) {
 	for value, want := range map[string]string{"[./x]": "must be a map", "{./x: volume}": "must be data, shipped, scratch or host", "{./y: data}": `no service mounts "./y"`} {
 		if _, err := planFor(t, writeProject(t, ""), "a: ./x:/x\n"+Extension+": "+value); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", value, err, want)
-		}
-	}
-}
-
-func TestEveryFormatOfGitsIndex(t *testing.T) {
-	need.CI(t)
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip("needs the program git")
-	}
-	files := []string{"a/" + strings.Repeat("long", 50), "a/more", "b"}
-	for _, script := range []string{"init", "init --object-format=sha256", "init && git update-index --index-version 4", "init && git add -N b"} {
-		dir := writeProject(t, strings.Join(files, " "))
-		git := exec.Command("sh", "-c", "rm -r .git && git "+script+" && git add a && { git ls-files --error-unmatch b || git add b; }")
-		git.Dir, git.Env = dir, []string{"PATH=" + os.Getenv("PATH")}
-		if output, err := git.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, output)
-		}
-		index := readRegularFile(filepath.Join(dir, ".git/index"))
-		if got, _ := parseIndex(index); !slices.Equal(got, files) {
-			t.Errorf("%s: got %q", script, got)
-		}
-		for size := range 200 {
-			if got, _ := parseIndex(index[:size]); got != nil {
-				t.Errorf("%s: the first %d bytes give %q", script, size, got)
-			}
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/remote/gitindex"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,10 +21,10 @@ const withoutRepository = "a service may write to it, and the project has no git
 // does not match counts, as in an archive of a commit.
 func (pl *planner) isCommitted(name string) bool {
 	if pl.hasRepository || !pl.isRepeatable {
-		return pl.git.tracksAny(name)
+		return pl.git.TracksAny(name)
 	}
 	info, err := os.Lstat(name)
-	if err != nil || isPlaceholder(info.Name()) || pl.ignored.matches(name, info.IsDir()) {
+	if err != nil || gitindex.IsPlaceholder(info.Name()) || pl.ignored.matches(name, info.IsDir()) {
 		return false
 	}
 	if !info.IsDir() {
@@ -79,7 +81,7 @@ func (pl *planner) keepRunningMounts(service string, running *tree.Program) {
 // that mount has no source.
 func (pl *planner) findInnermostUse(service, target string) (found *use) {
 	for _, u := range pl.uses[service] {
-		if IsWithin(target, u.Target) && (found == nil || len(u.Target) > len(found.Target)) {
+		if paths.IsWithin(target, u.Target) && (found == nil || len(u.Target) > len(found.Target)) {
 			found = u
 		}
 	}
@@ -116,7 +118,7 @@ func (pl *planner) keepVolume(u *use, v tree.Volume, running *tree.Program) {
 	}
 	s.chooseKind(Data, "the running tree has it so")
 	s.isImplied = s != u.source
-	s.takesAll = !s.isImplied && !pl.git.tracksAny(key) && !pl.isSourceFolder(s)
+	s.takesAll = !s.isImplied && !pl.git.TracksAny(key) && !pl.isSourceFolder(s)
 	if pl.isSourceFolder(s) || !isDataName(filepath.Base(key)) && !slices.ContainsFunc(s.uses, (*use).hasDataTarget) {
 		pl.shipCodeOverVolume(s, v.Path, running)
 	}
@@ -132,7 +134,7 @@ func (pl *planner) shipCodeOverVolume(s *source, target string, running *tree.Pr
 	entries, _ := os.ReadDir(s.key)
 	for _, e := range entries {
 		isShipped := slices.ContainsFunc(running.Container.Mounts, func(m tree.Mount) bool { return m.Path == path.Join(target, e.Name()) })
-		isCode := pl.git.tracksAny(filepath.Join(s.key, e.Name())) && !isDatabaseName(e.Name()) && e.Type()&fs.ModeSymlink == 0
+		isCode := pl.git.TracksAny(filepath.Join(s.key, e.Name())) && !gitindex.IsDatabaseName(e.Name()) && e.Type()&fs.ModeSymlink == 0
 		if isCode || isShipped && !pl.hasRepository {
 			s.tracked = append(s.tracked, e.Name())
 		}

@@ -3,6 +3,8 @@ package composedata
 import (
 	"io/fs"
 	"path/filepath"
+
+	"github.com/selfware/selfware/internal/remote/gitindex"
 )
 
 // findUntrackedFile is Plan.FindUntrackedFile.
@@ -10,7 +12,7 @@ func (pl *planner) findUntrackedFile(v *Volume) (found string) {
 	if !v.HasContent {
 		return ""
 	}
-	top := resolveLinks(v.Path)
+	top := gitindex.ResolveLinks(v.Path)
 	_ = filepath.WalkDir(top, func(name string, entry fs.DirEntry, err error) error { // it returns no error of its own
 		own := pl.sources[name]
 		isElsewhere := own != nil && name != top && (own.kind != Data || &own.root.volume != v)
@@ -20,9 +22,9 @@ func (pl *planner) findUntrackedFile(v *Volume) (found string) {
 			return fs.SkipDir
 		case entry.IsDir(), isElsewhere, entry.Type()&fs.ModeSocket != 0:
 			return nil
-		case isPlaceholder(entry.Name()), entry.Name() == ".DS_Store":
+		case gitindex.IsPlaceholder(entry.Name()), entry.Name() == ".DS_Store":
 			return nil
-		case pl.git.tracksAny(name) && !pl.git.isChangedDatabase(name): // first content may leave a database out
+		case pl.git.TracksAny(name) && !pl.git.IsChangedDatabase(name): // first content may leave a database out
 			return nil
 		}
 		found = v.Path + name[len(top):]

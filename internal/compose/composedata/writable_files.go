@@ -7,12 +7,14 @@ import (
 	"path"
 	"slices"
 
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/remote/gitindex"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file is about single files to which a service may write.
 
-// isRareDatabaseName matches the names of databases that isDatabaseName lacks. The volumes of running trees depend on that list.
+// isRareDatabaseName matches the names of databases that gitindex.IsDatabaseName lacks. The volumes of running trees depend on that list.
 var isRareDatabaseName = matcher(`(?i)\.(db3|s3db|sl3|sqlitedb|ddb)$`)
 
 // hasDatabaseHeader matches the first bytes of the files of SQLite and DuckDB.
@@ -22,7 +24,7 @@ func hasDatabaseHeader(start []byte) bool {
 
 // isDatabaseFile reports whether the file s is a database, by its name here or in a container, or by its content.
 func (s *source) isDatabaseFile() bool {
-	hasName := func(name string) bool { return isDatabaseName(name) || isRareDatabaseName(name) }
+	hasName := func(name string) bool { return gitindex.IsDatabaseName(name) || isRareDatabaseName(name) }
 	if hasName(s.key) || slices.ContainsFunc(s.uses, func(u *use) bool { return hasName(u.Target) }) {
 		return true
 	}
@@ -75,7 +77,7 @@ func isLoneDatabase(m Mount, mounts []Mount) bool {
 
 // isAtSamePlace reports whether the mount outer would show the source of m at its target, even without m.
 func isAtSamePlace(m, outer Mount) bool {
-	return outer.Volume == m.Volume && IsWithin(m.Target, outer.Target) && outer.source.key+m.Target[len(outer.Target):] == m.source.key
+	return outer.Volume == m.Volume && paths.IsWithin(m.Target, outer.Target) && outer.source.key+m.Target[len(outer.Target):] == m.source.key
 }
 
 // keepsWritesAt reports whether a program, which may be nil, has a writable volume or path of the machine at target.

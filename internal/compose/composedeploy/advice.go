@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (

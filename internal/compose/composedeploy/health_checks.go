@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/shipping/image"
+	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/compose/composecopy"
 	"github.com/selfware/selfware/internal/compose/composedata"
-	"github.com/selfware/selfware/internal/operator/risk"
 )
 
 // This file finds the data of this machine that stays behind when services move from Compose to the cluster.

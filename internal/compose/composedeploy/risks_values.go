@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -3,8 +3,8 @@ package composedeploy
 import (
 	"slices"
 
-	"github.com/selfware/selfware/internal/compose/twins"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/twins"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
-	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 )
 
 // checkHosts checks the routes of each host against each other, and removes redirects and duplicates.

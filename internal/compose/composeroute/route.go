@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/compose/composeenv"
-	"github.com/selfware/selfware/internal/https/htpasswd"
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/internal/model/htpasswd"
 )
 
 // Route leads the requests for one host and path to a service.

@@ -14,7 +14,7 @@ import (
 	"sync"
 
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/compose/composeenv"
+	"github.com/selfware/selfware/internal/model/composeenv"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/base/site"
 )
 
 // maxRuleLength bounds the work for a rule, and the depth of its parentheses.

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/network/nftable"
-	"github.com/selfware/selfware/internal/operator/notice"
-	"github.com/selfware/selfware/internal/wait"
 )
 
 // patience is how long a start waits for the kernel, how soon a failed change is tried again, and how long an empty table

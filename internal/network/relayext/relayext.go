@@ -5,11 +5,11 @@ import (
 	"net"
 	"net/netip"
 
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/container/netns"
-	"github.com/selfware/selfware/internal/container/nodenet"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/relay/sockets"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/network/netns"
+	"github.com/selfware/selfware/internal/network/nodenet"
+	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
 func TestPlanSurvivesEncoding(t *testing.T) {

@@ -17,7 +17,7 @@
 // # Faults and their outcome
 //
 //   - The command cannot start: the reaper writes the reason to StatusFD, or to the terminal.
-//   - The command must be killed: the keeper kills all its processes except the reaper (keeper/reaper.go).
+//   - The command must be killed: the keeper kills all its processes except the reaper (internal/process/keeper/reaper.go).
 //   - The command exits and leaves a process that its user may not kill, as with `sudo -b`: process 1 inherits that
 //     process, and the keeper kills it.
 //

@@ -11,7 +11,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp/kb"
 
-	"github.com/selfware/selfware/api/web"
+	"github.com/selfware/selfware/internal/server/web"
 	"github.com/selfware/selfware/internal/test/webtest"
 	"github.com/selfware/selfware/tree"
 )

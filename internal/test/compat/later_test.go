@@ -19,7 +19,7 @@ const next = fsm.MaxLevel + 1
 // (In the tree itself, the digest of TestFormOfTheState changes as well.)
 func newLevel() []patch.Patch {
 	return []patch.Patch{
-		patch.In("internal/release/release.go", fmt.Sprintf("\tLevel = %d\n", next-1), fmt.Sprintf("\tLevel = %d\n", next)),
+		patch.In("internal/base/release/release.go", fmt.Sprintf("\tLevel = %d\n", next-1), fmt.Sprintf("\tLevel = %d\n", next)),
 		patch.In("fsm/level.go", fmt.Sprintf("%q}\n", levelName(next-1)), fmt.Sprintf("%q, %q}\n", levelName(next-1), levelName(next))),
 	}
 }
@@ -44,7 +44,7 @@ func newFields() []patch.Patch {
 		bind(entry[draft]{name: "note", field: "ChildSpec.Note", doc: "For people.", examples: []any{"ask ann"}},
 			textKind(), "", func(d *draft) *string { return &d.spec.Note }),
 `),
-		patch.In("link/link.go", "\tVersion string `cbor:\"version\" json:\"version\"`\n",
+		patch.In("internal/model/link/link.go", "\tVersion string `cbor:\"version\" json:\"version\"`\n",
 			"\tVersion string `cbor:\"version\" json:\"version\"`\n\tRack    string `cbor:\"rack,omitempty\" json:\"rack,omitempty\" "+tag+"`\n"),
 		patch.In("node/node.go", "Profile: string(s.Profile), Version: version,\n", "Profile: string(s.Profile), Version: version, Rack: \"r1\",\n"),
 	}

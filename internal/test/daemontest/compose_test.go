@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"

@@ -30,7 +30,7 @@
 //
 // ONLY=repository runs the tests with a repository that hangs, is slow, full, missing, damaged or replaced. They check
 // what "status" says, that the copies go on, and that the last good backup restores. The tests of
-// internal/shipping/restic run the first "restic" in PATH, so you can try another version with them.
+// internal/storage/restic run the first "restic" in PATH, so you can try another version with them.
 //
 // # TestApp
 //

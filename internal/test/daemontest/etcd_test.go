@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/guide"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/test/lab"
-	"github.com/selfware/selfware/keeper/leftover"
 )
 
 // binaryVar names the selfware-node for the tests inside the namespaces.

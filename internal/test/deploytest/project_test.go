@@ -13,7 +13,7 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/shipping/volume"
+	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"

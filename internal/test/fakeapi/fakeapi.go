@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // NewServer starts a server for [Handler]. The caller must close it.

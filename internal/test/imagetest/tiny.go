@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/need"
 )
 

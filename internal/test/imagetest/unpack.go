@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/test/need"
 )
 

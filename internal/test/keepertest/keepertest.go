@@ -11,9 +11,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/internal/release"
-	"github.com/selfware/selfware/keeper"
-	"github.com/selfware/selfware/keeper/wire"
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/process/keeper"
+	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
 const key = "KEEPERTEST"

@@ -11,9 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/base/linux"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // Settled waits until the cluster is ready for the next fault, and returns its status. Then each

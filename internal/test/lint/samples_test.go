@@ -229,7 +229,7 @@ func TestGoroutines(t *testing.T) {
 
 func TestDocuments(t *testing.T) {
 	check := func(src *tree) []finding {
-		src.add("api/doc.go", "// Package p is for samples.\npackage p")
+		src.add("internal/server/api/doc.go", "// Package p is for samples.\npackage p")
 		return checkDocuments(src)
 	}
 	run(t, check, []sample{
@@ -251,7 +251,7 @@ func TestDocuments(t *testing.T) {
 	})
 	run(t, checkDocuments, []sample{
 		{"api/a.go", "", "api: has no doc.go"},
-		{"api/doc.go", "", "api: has no doc.go"},
+		{"internal/server/api/doc.go", "", "api: has no doc.go"},
 		{"api/a_test.go", "", ""},
 	})
 }

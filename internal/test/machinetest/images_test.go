@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/guide"
 	"github.com/selfware/selfware/internal/test/imagetest"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // disturbances are the faults that must not restart a mirrored child with the profile cloud. repairEverything ends them.

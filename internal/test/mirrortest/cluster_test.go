@@ -17,7 +17,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // patience limits every wait. The guests are slow, and a catch-up may have to copy whole images.

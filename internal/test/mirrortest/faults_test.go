@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/test/seed"
-	"github.com/selfware/selfware/internal/wait"
 )
 
 // scene is where a fault happens: the two nodes of one database.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 const (

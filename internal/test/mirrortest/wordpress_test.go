@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/wordpress"
-	"github.com/selfware/selfware/internal/wait"
 )
 
 // importBlog builds the images of the blog in an empty Docker without a network, and applies what import makes of the

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/test/lab"
-	"github.com/selfware/selfware/metrics"
 )
 
 func (l *stack) prometheusAddr() string { return l.Block.IP(100) + ":9090" }

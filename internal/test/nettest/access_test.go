@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/model/netmap"
 )
 
 func TestOtherTreesNeedUsesOrHosts(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/base/wait"
 )
 
 // Fault is how the server fails. No fault changes the files that the server has.

@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/cluster/raftstore"
-	"github.com/selfware/selfware/link/lineage"
+	"github.com/selfware/selfware/internal/base/lineage"
 )
 
 // format gives the machine an empty disk.

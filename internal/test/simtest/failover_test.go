@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // TestCrashedLeaderIsReplacedAtOnce: one election, which ends before any voter's timeout, even while entries are on

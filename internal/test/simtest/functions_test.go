@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/agent"
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/function"
-	"github.com/selfware/selfware/function/table"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/agent/table"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/tree"
 )
 

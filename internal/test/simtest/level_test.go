@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // raiseAfter is how long the cluster waits for somebody to go back.

@@ -9,15 +9,15 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/lineage"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/internal/test/simtest/simrelay"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/link/lineage"
 )
 
 // machine is one node over all its starts: what is on its disk stays, and so do its

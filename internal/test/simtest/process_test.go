@@ -15,17 +15,17 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/cluster"
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/shipping/leader"
-	"github.com/selfware/selfware/internal/stoporder"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/base/lineage"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/decide/stoporder"
+	"github.com/selfware/selfware/internal/leader"
+	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/link/lineage"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,11 +7,11 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/selfware/selfware/agent"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/relay/control"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/relay"
-	"github.com/selfware/selfware/relay/control"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/link/lineage"
+	"github.com/selfware/selfware/internal/base/lineage"
 )
 
 // image is a machine's data dir as it was at a moment: a backup, or what a snapshot of

@@ -11,10 +11,10 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/shipping/fileapi"
-	"github.com/selfware/selfware/internal/shipping/leader"
-	"github.com/selfware/selfware/internal/shipping/store"
-	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/leader"
+	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/storage/fileapi"
+	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/tree"
 )
 

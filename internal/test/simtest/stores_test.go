@@ -19,10 +19,10 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/shipping/folder"
-	"github.com/selfware/selfware/internal/shipping/leader"
-	"github.com/selfware/selfware/internal/shipping/store"
-	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/leader"
+	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/operator/notice"
-	"github.com/selfware/selfware/internal/shipping/volume"
+	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/test/seed"
 )
 

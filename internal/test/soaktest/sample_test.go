@@ -12,9 +12,9 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/process/keeper/watcher"
+	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/internal/test/lab"
-	"github.com/selfware/selfware/keeper/watcher"
-	"github.com/selfware/selfware/runner/logs"
 )
 
 // The figures that have a rule of their own, or that depend on something that fills in the first third.

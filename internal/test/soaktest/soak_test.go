@@ -21,7 +21,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )

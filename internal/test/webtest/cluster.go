@@ -13,16 +13,16 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/operator/pagesource"
-	"github.com/selfware/selfware/internal/operator/usagehistory"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/cli/simulate"
+	"github.com/selfware/selfware/internal/server/pagesource"
+	"github.com/selfware/selfware/internal/server/web"
+	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/status/usagehistory"
 	"github.com/selfware/selfware/internal/test/oldspec"
-	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/agent"
+	"github.com/selfware/selfware/internal/agent"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 )
 

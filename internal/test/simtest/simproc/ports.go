@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/selfware/selfware/agent"
+	"github.com/selfware/selfware/internal/agent"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/agent"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,9 +5,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/agent"
+	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/agent"
+	"github.com/selfware/selfware/internal/agent"
 	"github.com/selfware/selfware/tree"
 )
 

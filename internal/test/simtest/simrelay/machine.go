@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/network/sockets"
+	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
-	"github.com/selfware/selfware/relay"
-	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )
 

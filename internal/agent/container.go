@@ -1,0 +1,151 @@
+package agent
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/network/netns"
+	"github.com/selfware/selfware/internal/process/oci"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file describes the container of a program that runs from an image, and keeps its host names current.
+
+// hostsSetter is a process table in which the /etc/hosts of a container can change while it runs.
+type hostsSetter interface {
+	setHosts(ref tree.Ref, text string)
+}
+
+func (a adapter) setHosts(ref tree.Ref, text string) { a.r.SetHosts(Key(ref), text) }
+
+// containerOf returns the container of a program with these folders, or nil if the program has no image.
+func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
+	if p.Container == nil {
+		return nil
+	}
+	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork}
+	c.Init, c.SignalsFirst, c.CapabilitiesForRoot = p.Container.Init, p.Container.SignalsFirst, p.Container.CapabilitiesForRoot
+	if len(p.Container.SecretAccess) > 0 {
+		c.SecretAccess = make(map[string]oci.FileAccess)
+	}
+	for file, access := range p.Container.SecretAccess { // order-free: a copy
+		c.SecretAccess[file] = oci.FileAccess(access)
+	}
+	if len(p.Container.EmptyScratch) > 0 {
+		c.EmptyScratch = make(map[string]oci.EmptyFolder)
+	}
+	for path, folder := range p.Container.EmptyScratch { // order-free: a copy
+		c.EmptyScratch[path] = oci.EmptyFolder(folder)
+	}
+	if e := p.Container.Entrypoint; e != nil {
+		c.Entrypoint, c.SetsEntrypoint = e.List, true
+	}
+	if f == nil {
+		f = new(claim.Folders)
+	}
+	for _, m := range p.Container.Mounts {
+		switch source := findShippedSource(f, m); {
+		case m.Host != "":
+			c.Mounts = append(c.Mounts, oci.Mount{Source: m.Host, Path: m.Path, ReadOnly: m.ReadOnly, OfMachine: true})
+		case source != "":
+			c.Mounts = append(c.Mounts, oci.Mount{Source: source, Path: m.Path, ReadOnly: true})
+		}
+	}
+	for _, m := range p.Container.FirstContent {
+		if source := findShippedSource(f, m); source != "" && slices.Contains(c.Scratch, m.Path) {
+			c.ScratchContent = append(c.ScratchContent, oci.Mount{Source: source, Path: m.Path})
+		}
+	}
+	for i, v := range f.Volumes {
+		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Subfolder: v.Subfolder, Path: p.Volumes[i].Path, ReadOnly: v.ReadOnly, IsVolume: true})
+	}
+	return c
+}
+
+// findShippedSource returns where the files of m are on this node. It returns "" if m has none, or if f is Unfit.
+func findShippedSource(f *claim.Folders, m tree.Mount) string {
+	for _, shipped := range f.Mounts {
+		if shipped.Digest == m.Files.Digest {
+			return filepath.Join(shipped.Path, m.File)
+		}
+	}
+	return ""
+}
+
+func (a *Agent) currentServices() netns.Services {
+	if a.opt.serviceLister != nil {
+		return a.opt.serviceLister.Services()
+	}
+	return nil
+}
+
+// hostsOf returns the host name and the /etc/hosts of the container of an order.
+func hostsOf(path string, o *order, services netns.Services) (hostname, hosts string) {
+	hostname = cmp.Or(o.program.Container.Hostname, defaultHostnameOf(path, o))
+	own := netmap.Self
+	if o.program.Container.HostNetwork {
+		own = netip.MustParseAddr(tree.Localhost)
+	}
+	return hostname, services.HostsFile(path, hostname, own, aliasesOf(path, o))
+}
+
+func defaultHostnameOf(path string, o *order) string {
+	name := netmap.HostName(path, o.instance != "")
+	return name[:min(len(name), tree.MaxHostname)]
+}
+
+// machineHostName leads to the machine in every container, as under Docker Desktop.
+const machineHostName = "host.docker.internal"
+
+// aliasesOf returns the further host names of the container of an order. Each stands for an IP address or the path of a child.
+// Names that stand for path lead to the container's own address, so that its program can listen on them.
+func aliasesOf(path string, o *order) map[string]string {
+	c, child := o.program.Container, strings.TrimSuffix(path, "/"+o.instance)
+	aliases := map[string]string{machineHostName: tree.HostGateway}
+	if o.onlyReplica {
+		aliases[netmap.HostName(child, false)] = path
+	}
+	if c.Hostname != "" {
+		short, _, _ := strings.Cut(c.Hostname, ".")
+		aliases[short], aliases[defaultHostnameOf(path, o)] = path, path
+	}
+	maps.Copy(aliases, c.Hosts)
+	if c.Hostname != "" {
+		aliases[c.Hostname] = path
+	}
+	for name, target := range aliases { // order-free: each entry is changed on its own
+		switch {
+		case target == tree.HostGateway && c.HostNetwork:
+			aliases[name] = tree.Localhost
+		case target == tree.HostGateway:
+			aliases[name] = netmap.Machine.String()
+		case target == child && o.onlyReplica:
+			aliases[name] = path
+		}
+	}
+	return aliases
+}
+
+// updateHosts gives running containers the names of children that have been added or removed.
+func (a *Agent) updateHosts() {
+	services := a.currentServices()
+	if a.opt.hostsSetter == nil || maps.Equal(services, a.services) {
+		return
+	}
+	a.services = services
+	for path, e := range a.table.children { // order-free: each container has its own file
+		for i := range e.child.orders {
+			o := &e.child.orders[i]
+			if o.program != nil && o.program.Container != nil && e.findLife(o.epoch) != nil {
+				_, hosts := hostsOf(path, o, services)
+				a.opt.hostsSetter.setHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
+			}
+		}
+	}
+}

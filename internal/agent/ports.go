@@ -1,0 +1,121 @@
+package agent
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/network/sockets"
+	"github.com/selfware/selfware/tree"
+)
+
+// Ports gives the children of this node their ports, and lets them reach the ports of other children.
+// Package relay/control implements it. Its methods do not block.
+type Ports interface {
+	// Learn receives each message from the leader. Tell returns what the leader does not know yet, or
+	// nil. If hello is true, the session is new and the leader knows nothing.
+	Learn(*link.Down)
+	Tell(hello bool) *link.PortsUp
+	// Changed delivers a value when Tell or MayStart may return a different result.
+	Changed() <-chan struct{}
+	// MayStart returns false while addresses that the program may need are not served yet.
+	MayStart(*tree.Program) bool
+	// Open returns the values of Program.Variables for a new process, and its Launch.Listens and
+	// Launch.Memo. token is zero unless the process is exclusive. An error is the fault of this node.
+	Open(ref tree.Ref, p *tree.Program, token fence.Token) (v tree.Variables, listens []sockets.Port, memo string, err error)
+	// Up reports that the process is up. Close reports that it has exited.
+	Up(tree.Ref)
+	Close(tree.Ref)
+	// Shut lets no more connections reach the process. It calls stop, from any goroutine, once stopping
+	// the process loses no connection.
+	Shut(ref tree.Ref, stop func())
+	// Hold sets the deadline for exclusive processes, like Processes.Hold.
+	Hold(until time.Duration)
+}
+
+// noPorts is Ports for a node without a relay.
+type noPorts struct{}
+
+func (noPorts) Learn(*link.Down)             {}
+func (noPorts) Tell(bool) *link.PortsUp      { return nil }
+func (noPorts) Changed() <-chan struct{}     { return nil }
+func (noPorts) MayStart(*tree.Program) bool  { return true }
+func (noPorts) Up(tree.Ref)                  {}
+func (noPorts) Close(tree.Ref)               {}
+func (noPorts) Shut(_ tree.Ref, stop func()) { stop() }
+func (noPorts) Hold(time.Duration)           {}
+
+func (noPorts) Open(tree.Ref, *tree.Program, fence.Token) (tree.Variables, []sockets.Port, string, error) {
+	return nil, nil, "", nil
+}
+
+// mustWaitForPorts reports whether an order cannot start yet because of its ports. The order is planned
+// again when that may have changed.
+func (a *Agent) mustWaitForPorts(path string, o *order) bool {
+	waits := o.program != nil && !a.cfg.Ports.MayStart(o.program)
+	if o.program != nil && o.program.Container != nil && a.opt.serviceLister != nil {
+		waits = !a.opt.serviceLister.PrepareContainer(path, o.program.Container) || waits
+	}
+	a.portsAwaited = a.portsAwaited || waits
+	return waits
+}
+
+func (a *Agent) onPortsChanged() {
+	a.updateHosts()
+	if a.portsAwaited {
+		a.portsAwaited = false
+		a.table.markAllDirty()
+	}
+}
+
+// openPorts gives a process its ports, and returns their variables and those of the addresses that it
+// uses. If it returns false, the life has ended.
+func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) (tree.Variables, bool) {
+	if len(o.program.Ports)+len(o.program.Uses) == 0 {
+		return nil, true
+	}
+	var token fence.Token
+	if o.exclusive {
+		token = fence.Token{Generation: o.generation, Epoch: uint64(how.Epoch)}
+	}
+	values, listens, memo, err := a.cfg.Ports.Open(how.Ref, o.program, token)
+	if err != nil {
+		exit := startFailedEvent(how.Ref, "cannot start: "+err.Error())
+		exit.Unfit = true
+		a.endLife(e, l, exit)
+		return nil, false
+	}
+	how.Listens, how.Memo = listens, memo
+	l.reportSpawned = l.reportSpawned || len(listens) > 0
+	return values, true
+}
+
+// drainAndStop stops a life once no connection is on its way to it. A life whose lease runs out has no
+// time for that, and is stopped at once.
+func (a *Agent) drainAndStop(ref tree.Ref, l *life, act action) {
+	if act.verb != doFence && a.stopping {
+		return // Config.End stops it when its turn comes
+	}
+	stop := func() { a.cfg.Runner.Stop(ref, act.why) }
+	if act.verb == doFence || a.lease.state == leaseExpired && l.exclusive {
+		stop()
+		stop = func() {}
+	}
+	a.cfg.Ports.Shut(ref, stop)
+}
+
+// endExclusiveDrains stops the exclusive lives that still wait for their connections, because the lease has expired.
+func (a *Agent) endExclusiveDrains() {
+	if a.opt.drainEnder == nil {
+		return
+	}
+	for _, path := range slices.Sorted(maps.Keys(a.table.children)) {
+		for _, l := range a.table.children[path].lives {
+			if l.exclusive && l.phase != ended {
+				a.opt.drainEnder.EndDrain(tree.Ref{Path: path, Epoch: l.epoch})
+			}
+		}
+	}
+}

@@ -1,0 +1,58 @@
+package agent
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/model/expand"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/tree"
+)
+
+// expandVariables replaces $(NAME) in the program of a launch, and completes its environment and its
+// folders. ports has the values of the variables of its ports and uses.
+func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) error {
+	filled := *o
+	how.Folders = a.foldersOf(how.Path, o.instance, o.program, o.sharedUses)
+	how.writers = a.placeWriters(o.writers)
+	values := withFolderVariables(ports, o.program, how.Folders)
+	switch {
+	case o.program.ExpandEnv:
+		result := expand.Program(o.program, withInstanceName(values, o.instance))
+		if len(result.Mistakes) > 0 {
+			return result.Mistakes[0]
+		}
+		var entries []string
+		for _, name := range slices.Sorted(maps.Keys(result.SecretEnv)) {
+			if !strings.HasPrefix(name, reservedEnvPrefix) {
+				entries = append(entries, name+"="+result.SecretEnv[name])
+			}
+		}
+		entries, err := expand.FillSecrets(entries, how.Secrets.Env)
+		if err != nil {
+			return err
+		}
+		filled.program, how.Secrets.Env = result.Program, append(how.Secrets.Env, entries...)
+	case len(o.program.Ports)+len(o.program.Uses) > 0 || how.Folders != nil:
+		filled.program = o.program.With(values)
+	}
+	if o.program.Container != nil {
+		how.Hostname, how.Hosts = hostsOf(how.Path, o, a.currentServices())
+		how.defaultHostname, how.aliases = defaultHostnameOf(how.Path, o), aliasesOf(how.Path, o)
+		how.access = netmap.NewAccess(how.Path, o.program.Uses, ports)
+	}
+	how.Program = filled.program
+	how.Env = buildEnv(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)
+	return nil
+}
+
+// withInstanceName returns values, together with SELFWARE_INSTANCE if the instance has a name.
+func withInstanceName(values tree.Variables, instance string) tree.Variables {
+	if !tree.ValidInstanceName(instance) {
+		return values
+	}
+	all := tree.Variables{EnvInstance: instance}
+	maps.Copy(all, values)
+	return all
+}

@@ -1,0 +1,130 @@
+package risk
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file compares the addresses that visitors can reach before and after a deploy.
+
+// addLostSites lists the addresses and the restrictions that go away.
+func (l *comparer) addLostSites() {
+	before, after := l.Running.Routes(), l.Next.Routes()
+	for _, old := range before {
+		l.addLostAddress(old, after)
+		if now, isServed := findRoute(after, old.URL); isServed {
+			l.addLostRestrictions(old.URL, old, now)
+			continue
+		}
+		// The pages may have moved to another URL of the worker, or to its published port.
+		successor := site.Route{Address: old.Address}
+		for _, now := range after {
+			if l.workerOf(now) == l.workerOf(old) && now.RedirectTo == "" && (successor.Host == "" || now.Path == old.Path) {
+				successor = now
+			}
+		}
+		if successor.Host != "" || opensPorts(l.before[l.workerOf(old)], l.after[l.workerOf(old)]) {
+			l.addLostRestrictions(old.URL, old, successor)
+		}
+	}
+	for _, now := range after { // a longer path takes requests away from a restricted route
+		if old, wasServed := findRoute(before, now.URL); wasServed && now.RedirectTo == "" {
+			l.addLostRestrictions(now.URL, old, now)
+		}
+	}
+}
+
+// opensPorts reports whether a worker begins to publish a port, or leaves its own network. now is nil if it is removed.
+func opensPorts(old, now *tree.ChildSpec) bool {
+	isNew := func(port tree.Port) bool { return port.Publish != 0 && !PublishesPort(old, port) }
+	return now != nil && (slices.ContainsFunc(now.Program.Ports, isNew) || old.Program.HasOwnNetwork() && !now.Program.HasOwnNetwork())
+}
+
+// PublishesPort reports whether a worker, which may be nil, publishes the same number and protocol as port.
+func PublishesPort(c *tree.ChildSpec, port tree.Port) bool {
+	return c != nil && slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return p.Publish == port.Publish && p.Protocol == port.Protocol })
+}
+
+// addLostAddress lists the URL of a route if none of the routes in after answers it, not even with a redirect.
+func (l *comparer) addLostAddress(old site.Route, after []site.Route) {
+	remedy := l.advice.AdviseSetting(l.workerOf(old), fmt.Sprintf("url: %q", old.URL))
+	if old.RedirectTo != "" {
+		remedy = l.advice.AdviseSetting(l.workerOf(old), fmt.Sprintf("url: %q, redirect_from: %q", old.RedirectTo, old.Host))
+	}
+	answers := func(r site.Route) bool { return r.HasPath(old.Path) && (r.Secure || !old.Secure) }
+	switch ofHost := listRoutesOfHost(after, old.Host); {
+	case len(ofHost) == 0:
+		l.risks.AddMild("the host name "+old.Host+" is no longer served", remedy)
+	case !slices.ContainsFunc(ofHost, answers):
+		l.risks.AddMild(old.URL.String()+" is no longer served", remedy)
+	}
+}
+
+// addClosedPorts lists the published ports of running workers that no worker publishes any more.
+func (l *comparer) addClosedPorts(names []string) {
+	var published []tree.Port
+	l.Next.EachProgram(func(_ string, p *tree.Program) {
+		published = append(published, slices.DeleteFunc(slices.Clone(p.Ports), func(port tree.Port) bool { return port.Publish == 0 })...)
+	})
+	hasURL := len(l.Next.Routes()) > 0
+	for _, name := range names {
+		for _, port := range l.before[name].Program.Ports {
+			isSame := func(p tree.Port) bool {
+				return p.Publish == port.Publish && (p.Protocol == port.Protocol || p.Protocol == tree.ProtocolBoth)
+			}
+			servesURLs := (port.Publish == 80 || port.Publish == 443) && hasURL
+			if port.Publish != 0 && !slices.ContainsFunc(published, isSame) && !servesURLs {
+				l.risks.AddMild(fmt.Sprintf("port %d of %s is no longer published", port.Publish, name), l.advice.AdvisePublishing(port))
+			}
+		}
+	}
+}
+
+func (l *comparer) addLostRestrictions(u site.URL, old, now site.Route) {
+	if old.RedirectTo != "" {
+		return
+	}
+	if limitsAddresses(old) && !limitsAddresses(now) {
+		l.risks.AddHarmful(u.Key()+" loses its list of allowed addresses",
+			l.adviseRouteSetting(now, `allow: ["`+strings.Join(old.Allow, `", "`)+`"]`))
+	}
+	if old.BasicAuth != "" && now.BasicAuth == "" {
+		l.risks.AddHarmful(u.Key()+" loses its password", l.adviseRouteSetting(now, "basic_auth: "+old.BasicAuth))
+	}
+}
+
+func (l *comparer) adviseRouteSetting(r site.Route, setting string) string {
+	_, port, _ := strings.Cut(r.Address, ":")
+	return l.advice.AdvisePortSetting(l.workerOf(r), port, setting)
+}
+
+func (l *comparer) workerOf(r site.Route) string {
+	path, _, _ := strings.Cut(r.Address, ":")
+	return l.nameWorker(path)
+}
+
+func limitsAddresses(r site.Route) bool {
+	return len(r.Allow) > 0 && !slices.Contains(r.Allow, "0.0.0.0/0")
+}
+
+// listRoutesOfHost returns the routes that name a host, or else the routes of its wildcard.
+func listRoutesOfHost(routes []site.Route, host string) []site.Route {
+	if !slices.ContainsFunc(routes, func(r site.Route) bool { return r.Host == host }) {
+		host = site.WildcardOf(host)
+	}
+	return slices.DeleteFunc(slices.Clone(routes), func(r site.Route) bool { return r.Host != host })
+}
+
+// findRoute returns the route that passes the requests for a URL to a worker.
+func findRoute(routes []site.Route, u site.URL) (found site.Route, ok bool) {
+	for _, r := range listRoutesOfHost(routes, u.Host) {
+		if r.RedirectTo == "" && r.HasPath(u.Path) && len(r.Path) >= len(found.Path) {
+			found = r
+		}
+	}
+	return found, found.Host != ""
+}

@@ -1,0 +1,102 @@
+package risk
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+// Comparison is the input of Compare.
+type Comparison struct {
+	// Running has no children before the first deploy.
+	Running, Next tree.Spec
+	// Volumes has the full names of the volumes that exist, even if Running does not use them.
+	Volumes []string
+	// LostPorts is as in apitype.Plan.
+	LostPorts map[string][]string
+}
+
+// HasVolume reports whether the tree's volume of this name exists, for any instance.
+func (c Comparison) HasVolume(name string) bool {
+	prefix := c.Next.Name + "/" + name + "/"
+	return slices.ContainsFunc(c.Volumes, func(fullName string) bool { return strings.HasPrefix(fullName+"/", prefix) })
+}
+
+// Compare returns what Next takes away from Running, or opens. The list is empty for an everyday deploy.
+func Compare(c Comparison, advice Advisor) List {
+	l := newComparer(c, advice)
+	names := slices.Sorted(maps.Keys(l.before))
+	for _, name := range names {
+		if l.after[name] == nil {
+			l.risks.AddMild(advice.DescribeRemoval(name))
+		}
+	}
+	l.addLostCopies(names)
+	l.addUnusedVolumes()
+	l.addLostSites()
+	for _, port := range slices.Sorted(maps.Keys(c.LostPorts)) {
+		l.risks.AddMild("the port "+port+" goes away, but is used by "+textutil.AndList(c.LostPorts[port]),
+			"keep the port and its name, or first change `uses` or `hosts` in the other tree")
+	}
+	l.addClosedPorts(names)
+	for _, name := range slices.Sorted(maps.Keys(l.after)) {
+		l.addUnreachableData(name)
+		l.addHiddenData(name)
+		l.addSplitVolumes(name)
+	}
+	l.addExpiringLogs()
+	l.addNewRetries()
+	return l.risks
+}
+
+// comparer holds the state of one call of Compare.
+type comparer struct {
+	Comparison
+	advice Advisor
+	// isAmbiguous has the ids that several workers of one revision have.
+	isAmbiguous map[string]bool
+	// before and after have the workers of Running and Next, by the result of nameWorker.
+	before, after map[string]*tree.ChildSpec
+	risks         List
+}
+
+func newComparer(c Comparison, advice Advisor) *comparer {
+	l := &comparer{Comparison: c, advice: advice, isAmbiguous: make(map[string]bool)}
+	for _, t := range []tree.Spec{c.Running, c.Next} {
+		isSeen := make(map[string]bool)
+		eachWorker(t.Name, t.Children, func(_ string, w *tree.ChildSpec) {
+			l.isAmbiguous[w.ID] = l.isAmbiguous[w.ID] || isSeen[w.ID]
+			isSeen[w.ID] = true
+		})
+	}
+	l.before, l.after = l.indexWorkers(c.Running), l.indexWorkers(c.Next)
+	return l
+}
+
+// nameWorker returns the id of the worker at a path, so that it stays the same worker under another supervisor. If the id is
+// ambiguous, it returns the path.
+func (l *comparer) nameWorker(path string) string {
+	if id := path[strings.LastIndex(path, "/")+1:]; !l.isAmbiguous[id] {
+		return id
+	}
+	return path
+}
+
+func (l *comparer) indexWorkers(t tree.Spec) map[string]*tree.ChildSpec {
+	workers := make(map[string]*tree.ChildSpec)
+	eachWorker(t.Name, t.Children, func(path string, w *tree.ChildSpec) { workers[l.nameWorker(path)] = w })
+	return workers
+}
+
+func eachWorker(parent string, children []tree.ChildSpec, visit func(path string, w *tree.ChildSpec)) {
+	for i := range children {
+		path := parent + "/" + children[i].ID
+		if children[i].Program != nil {
+			visit(path, &children[i])
+		}
+		eachWorker(path, children[i].Children, visit)
+	}
+}

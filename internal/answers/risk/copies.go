@@ -1,0 +1,62 @@
+package risk
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/selfware/selfware/internal/model/schedule"
+	"github.com/selfware/selfware/tree"
+)
+
+// addLostCopies lists the mirrors and backups of running workers that end. It compares volumes, because another worker may take
+// them over.
+func (l *comparer) addLostCopies(names []string) {
+	isMirrored := make(map[string]bool)
+	for _, w := range l.after {
+		for _, v := range w.Program.Volumes {
+			isMirrored[v.Name] = isMirrored[v.Name] || w.Program.Mirror != 0
+		}
+	}
+	before, after := l.Running.BackupsByVolume(), l.Next.BackupsByVolume()
+	volumes := slices.Sorted(maps.Keys(before))
+	for _, name := range names {
+		old := l.before[name]
+		for _, v := range old.Program.Volumes {
+			if old.Program.Mirror != 0 && !isMirrored[v.Name] && l.HasVolume(v.Name) {
+				l.risks.AddHarmful("the volume "+v.Name+" loses its mirror",
+					l.adviseProtecting(name, v.Name, fmt.Sprintf("mirror: %dMiB", old.Program.Mirror>>20)))
+			}
+		}
+		if old.Backup == nil {
+			continue
+		}
+		for _, volume := range volumes {
+			if before[volume] == old.Backup && l.HasVolume(volume) {
+				l.addLostBackup(name, volume, old.Backup, after[volume])
+			}
+		}
+	}
+}
+
+// addLostBackup does not quote the address of the repository, since it may have a password. now is nil if the backups end.
+func (l *comparer) addLostBackup(worker, volume string, old, now *tree.Backup) {
+	what, stored := "the backups of the volume "+volume, "`selfware-node tree "+l.Next.Name+" --file`"
+	switch {
+	case now == nil:
+		l.risks.AddHarmful(what+" end", l.adviseProtecting(worker, volume, fmt.Sprintf("backup: {schedule: %q}", old.Schedule))+
+			", with any further keys of backup from "+stored)
+	case old.To != "" && now.To == "":
+		l.risks.AddHarmful(what+" no longer go to a repository", "keep `to` and `env` in its backup, as in "+stored)
+	case old.Schedule != schedule.Manual && now.Schedule == schedule.Manual:
+		l.risks.AddHarmful(what+" no longer run by themselves", fmt.Sprintf("keep `schedule: %q` in its backup", old.Schedule))
+	}
+}
+
+// adviseProtecting says how a volume keeps a setting that it has from a running worker.
+func (l *comparer) adviseProtecting(worker, volume, setting string) string {
+	if now := l.after[worker]; now == nil || !hasVolume(now.Program, volume) {
+		return "keep that volume in use, and " + l.advice.AdviseSetting("its user", setting)
+	}
+	return l.advice.AdviseSetting(worker, setting)
+}

@@ -1,0 +1,156 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/spec"
+	core "github.com/selfware/selfware/tree"
+)
+
+const (
+	scrapeTrees, scrapeChildren = 100, 100
+	scrapes                     = 30
+	// scrapeGap is longer than the list of problems is cached, like a real scrape interval.
+	scrapeGap = 400 * time.Millisecond
+)
+
+// rowScrape is row (s): scraping the metrics of 10,000 children. The metrics page depends only on the
+// replicated state, so the row serves it with the real API but starts no processes.
+func (l *lab) rowScrape(ctx context.Context) error {
+	for _, crashes := range []int{0, 1} {
+		floor, ours, size, err := timeScrapes(ctx, crashes)
+		if err != nil {
+			return err
+		}
+		l.addResult(Result{
+			Row: "s", What: fmt.Sprintf("scrape of 10,000 children in 100 trees, %s: %d kB", []string{"calm", "each has just crashed"}[crashes], size/1000), Unit: "ms",
+			Floor: "the same bytes from memory", Bare: summarize(floor), Ours: summarize(ours), goal: goal{stat: byMedian, atMost: 20},
+		})
+	}
+	return nil
+}
+
+func timeScrapes(ctx context.Context, crashes int) (floor, ours []float64, size int, err error) {
+	r := &staticReplica{m: fsm.NewAt(fsm.MaxLevel), self: link.Node{ID: "N1", Name: "n1", Boot: "b", BootSeq: 1}}
+	r.populateState(crashes)
+	s, err := api.New(api.Config{Cluster: r, Logs: r, Self: r.self, Peers: func() []api.RaftServer { return []api.RaftServer{{ID: r.self.ID, Voter: true}} }})
+	if err = errors.Join(err, r.err); err != nil {
+		return nil, nil, 0, err
+	}
+	lis, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	mux, base := http.NewServeMux(), "http://"+lis.Addr().String()
+	mux.Handle("/", s.Handler())
+	server := &http.Server{Handler: mux}
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	defer server.Close()
+	serving.Go(func() { _ = server.Serve(lis) })
+	page, err := scrapeOnce(ctx, base+string(metrics.ClusterPage), &ours)
+	mux.HandleFunc("/floor", func(w http.ResponseWriter, _ *http.Request) { w.Write(page) })
+	for err == nil && len(ours) < scrapes {
+		if _, err = scrapeOnce(ctx, base+string(metrics.ClusterPage), &ours); err == nil {
+			_, err = scrapeOnce(ctx, base+"/floor", &floor)
+		}
+	}
+	return floor, ours, len(page), err
+}
+
+func scrapeOnce(ctx context.Context, url string, samples *[]float64) ([]byte, error) {
+	if err := sleepOrCancel(ctx, scrapeGap/2); err != nil {
+		return nil, err
+	}
+	began := time.Now()
+	res, err := (&http.Client{Timeout: readyTimeout}).Get(url)
+	if err != nil {
+		return nil, err
+	}
+	defer res.Body.Close()
+	page, err := io.ReadAll(res.Body)
+	*samples = append(*samples, toMillis(time.Since(began)))
+	if res.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("cannot scrape: %s", page)
+	}
+	return page, err
+}
+
+// staticReplica is a fake leader that only answers from its state machine.
+type staticReplica struct {
+	api.Cluster
+	api.LogReader
+	m     *fsm.Machine
+	self  link.Node
+	index uint64
+	err   error // errors of populateState
+}
+
+func (r *staticReplica) Machine() *fsm.Machine     { return r.m }
+func (r *staticReplica) Leader() (id, addr string) { return r.self.ID, "" }
+func (r *staticReplica) Leads() bool               { return true }
+func (r *staticReplica) Term() uint64              { return 1 }
+
+func (r *staticReplica) applyCommand(cmd fsm.Command) {
+	r.index++
+	var results []fsm.Result
+	data, err := fsm.Entry{Commands: []fsm.Command{cmd}}.Encode()
+	if err == nil {
+		results, err = r.m.Apply(r.index, data)
+	}
+	if err == nil {
+		err = results[0].Err
+	}
+	r.err = errors.Join(r.err, err)
+}
+
+// populateState builds a state in which all children run, after each has crashed the given number of
+// times.
+func (r *staticReplica) populateState(crashes int) {
+	r.applyCommand(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "bench"}})
+	r.applyCommand(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: r.self}})
+	scraper := access.Grant{Name: "scraper", Role: access.View, From: "127.0.0.1"}
+	r.applyCommand(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &scraper}})
+	for i := range scrapeTrees {
+		text, _ := buildTreeFile(fmt.Sprint("service", i), []string{"true"}, scrapeChildren, "")
+		s, err := spec.Parse("tree.yaml", []byte(text))
+		r.err = errors.Join(r.err, err)
+		r.applyCommand(fsm.Command{Type: fsm.TypeApplyTree, Tree: &s})
+	}
+	assign := fsm.Command{Type: fsm.TypeAssign}
+	r.m.View(func(v fsm.View) {
+		for _, p := range v.Pending(fsm.MaxLives) {
+			assign.Assign = append(assign.Assign, core.Assign{Path: p.Path, Epoch: p.Epoch, Node: r.self.ID})
+		}
+	})
+	r.applyCommand(assign)
+	for r.applyEventToAllChildren(core.EventStarted); crashes > 0; crashes-- {
+		r.applyEventToAllChildren(core.EventCrashed)
+		r.applyEventToAllChildren(core.EventStarted)
+	}
+}
+
+func (r *staticReplica) applyEventToAllChildren(what core.EventType) {
+	cmd := fsm.Command{Type: fsm.TypeEvents}
+	r.m.View(func(v fsm.View) {
+		for _, o := range v.Orders(r.self.ID) {
+			cmd.Events = append(cmd.Events, core.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: what})
+		}
+	})
+	r.applyCommand(cmd)
+	if len(cmd.Events) != scrapeTrees*scrapeChildren {
+		r.err = errors.Join(r.err, fmt.Errorf("cannot go on: only %d children run", len(cmd.Events)))
+	}
+}

@@ -1,0 +1,66 @@
+package cli
+
+import (
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/show"
+)
+
+// removedChildDecisions is how many decisions `why` shows for a removed child. It shows as many for an
+// existing child.
+const removedChildDecisions = 32
+
+func whyCommand() *cli.Command {
+	return &cli.Command{
+		Name: "why", Usage: "show why a child is in its current state: its recent starts, crashes and moves", ArgsUsage: "PATH",
+		Flags: []cli.Flag{jsonFlag(), staleFlag()}, Action: withClientOrLastKnown(showWhy),
+	}
+}
+
+func showWhy(c *cli.Context, cl *client.Client) error {
+	y, err := readByPathOrShortName(c, cl, func(path string) (apitype.Why, error) { return cl.Why(c.Context, path) })
+	if err != nil {
+		return showRemovedChild(c, cl, err)
+	}
+	if !c.Bool("stale") {
+		fetchChildReport(c.Context, cl, &y.Child)
+	}
+	if c.Bool("json") {
+		return printJSON(c, y)
+	}
+	if nodes, err := cl.Nodes(c.Context); err == nil {
+		one := []apitype.TreeStatus{{Children: []apitype.ChildStatus{y.Child}}}
+		show.Doubt(nodes, one)
+		y.Child = one[0].Children[0]
+	}
+	show.Why(c.App.Writer, y, outputStyle())
+	printCheckOutput(c.Context, c.App.Writer, cl, y.Child)
+	printHeldPort(c.Context, c.App.Writer, cl, y.Child)
+	printHeldPortOfRollback(c.Context, c.App.Writer, cl, y)
+	return nil
+}
+
+// showRemovedChild prints the last decisions about a child that is no longer in any tree, for example
+// because its update was rolled back. It always returns err, the error from looking the child up.
+func showRemovedChild(c *cli.Context, cl *client.Client, err error) error {
+	name := c.Args().First()
+	if !isNotFound(err) || c.Bool("json") {
+		return err
+	}
+	events, failed := cl.EventsOf(c.Context, name, "", removedChildDecisions)
+	if failed != nil {
+		return err
+	}
+	y := apitype.Why{Child: apitype.ChildStatus{Path: name, Status: "removed"}}
+	for _, e := range events {
+		if e.Decision != nil && e.Path == name {
+			y.Decisions, y.DecidedAt = append(y.Decisions, *e.Decision), append(y.DecidedAt, e.At)
+		}
+	}
+	if len(y.Decisions) > 0 {
+		show.Why(c.App.Writer, y, outputStyle())
+	}
+	return err
+}

@@ -1,0 +1,40 @@
+package cli
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/node"
+)
+
+func TestImportPinsToTheNodeOfThisMachine(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if _, err := node.Init(filepath.Join(dir, "d"), node.Options{Name: "not-the-host", Bind: "127.0.0.1"}); err != nil {
+		t.Fatal(err)
+	}
+	for line, want := range map[string]string{
+		"--data d import -":           "nodes: [not-the-host]",
+		"--data d import --node n7 -": "nodes: [n7]",
+		"--data none import -":        "import again with --node NAME",
+	} {
+		r := runBinary(t, dir, "[Service]\nExecStart=/bin/app\nStateDirectory=app\n", strings.Fields(line)...)
+		if !strings.Contains(r.out+r.err, want) {
+			t.Errorf("%s: got %+v, want %q", line, r, want)
+		}
+	}
+}
+
+func TestImportAcceptsOnlyTheEditionThatChangesNothing(t *testing.T) {
+	t.Parallel()
+	const text = "services: {a: {image: app}}"
+	dir := t.TempDir()
+	plain := runBinary(t, dir, text, "import", "--format", "compose", "-")
+	if r := runBinary(t, dir, text, "import", "--format", "compose", "--edition", "2", "-"); r.code != 0 || r.out != plain.out || !strings.Contains(r.out, "image: app") {
+		t.Errorf("got %+v, and without the flag %+v", r, plain)
+	}
+	if r := runBinary(t, dir, text, "import", "--edition", "1", "-"); r.code == 0 || r.out != "" || !strings.Contains(r.err, "leave out --edition") {
+		t.Errorf("got %+v", r)
+	}
+}

@@ -1,0 +1,60 @@
+package cli
+
+import (
+	"cmp"
+	"regexp"
+	"runtime/debug"
+)
+
+// sourceVersion is the version of this source code. scripts/release.sh reads this line.
+const sourceVersion = "0.9.0-dev"
+
+// version is the version that the program reports.
+var version = sourceVersion
+
+func setVersion(linkedVersion, linkedCommit string) {
+	info, _ := debug.ReadBuildInfo()
+	version = cmp.Or(linkedVersion, versionOfBuild(info, linkedCommit))
+}
+
+// pseudoVersion matches the version that Go makes up for a commit without a tag. Its group is the commit.
+var pseudoVersion = regexp.MustCompile(`[-.][0-9]{14}-([0-9a-f]{12})(\+dirty)?$`)
+
+// versionOfBuild returns the tag of a tagged build. For other builds it returns sourceVersion, with
+// the commit if that is known. info may be nil.
+func versionOfBuild(info *debug.BuildInfo, linkedCommit string) string {
+	known := linkedCommit
+	if info != nil {
+		module := info.Main.Version
+		pseudo := pseudoVersion.FindStringSubmatch(module)
+		switch {
+		case pseudo != nil:
+			known = cmp.Or(known, recordedCommit(info), pseudo[1])
+		case module != "" && module != "(devel)":
+			return module
+		default:
+			known = cmp.Or(known, recordedCommit(info))
+		}
+	}
+	if known == "" {
+		return sourceVersion
+	}
+	return sourceVersion + "+" + known
+}
+
+// recordedCommit returns the commit that Go recorded in the binary, with ".dirty" if the checkout had changes.
+func recordedCommit(info *debug.BuildInfo) string {
+	revision, dirty := "", ""
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "vcs.revision":
+			revision = s.Value[:min(len(s.Value), 12)]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			dirty = ".dirty"
+		}
+	}
+	if revision == "" {
+		return ""
+	}
+	return revision + dirty
+}

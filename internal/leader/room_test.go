@@ -1,0 +1,28 @@
+package leader
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/supervisor"
+)
+
+func TestWhichRevisionsMayGiveWay(t *testing.T) {
+	// Revision 7 is the last good one. The updates after it have halted, and a child still runs revision 9.
+	var versions []supervisor.Version
+	for i, digit := range "abacdef12" {
+		versions = append(versions, supervisor.Version{Number: i + 1, Spec: *shop(string(digit)), Unfinished: i >= 7})
+	}
+	r := roomSurvey{
+		next: &stagedSpec{tree: "shop", folders: folderSet{folder("c"): true}},
+		situation: &situation{
+			trees:  map[string]*treeFiles{"shop": {inUse: folderSet{folder("e"): true, folder("2"): true}}},
+			staged: map[*stagedSpec]demandSet{{folders: folderSet{folder("d"): true}}: nil},
+		},
+	}
+	want := []oldRevision{{1, []plan.Folder{}}, {2, []plan.Folder{folder("b")}}, {3, []plan.Folder{folder("a")}}, {8, []plan.Folder{folder("1")}}}
+	if got := r.listOldRevisions("shop", versions, r.next.folders); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

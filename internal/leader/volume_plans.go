@@ -1,0 +1,170 @@
+package leader
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// volumeState is the replicated state of volumes. It is immutable.
+type volumeState struct {
+	volumes   []fsm.Volume
+	transfers []fsm.Transfer
+	removed   []fsm.RemovedVolume
+	last      uint64
+	// programs has the programs of the children whose volumes a move or a restore takes, by the generation of the transfer.
+	programs map[uint64][]*tree.Program
+	backups  backupState
+}
+
+// readVolumes returns the current state of volumes. It returns previous if nothing has changed.
+func readVolumes(v fsm.View, previous *volumeState) *volumeState {
+	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
+	s.backups = readBackups(v)
+	sameLists := s.backups.isSame(&previous.backups) && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
+	if sameLists && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
+		return previous
+	}
+	return new(s)
+}
+
+// isSameSlice reports whether two slices that are never modified are the same.
+func isSameSlice[Element any](a, b []Element) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+}
+
+// movingPrograms returns volumeState.programs.
+func movingPrograms(v fsm.View) map[uint64][]*tree.Program {
+	if len(v.Transfers()) == 0 {
+		return nil
+	}
+	volumes, programs := volumestatus.Describe(v), make(map[uint64][]*tree.Program)
+	for _, t := range v.Transfers() {
+		if t.Kind != fsm.TransferMove && t.Kind != fsm.TransferRestore {
+			continue
+		}
+		first := volumes.Find(t.Volumes[0])
+		users := first.Users[:min(1, len(first.Users))]
+		if first.Group != nil {
+			users = v.VolumeUsers(t.Volumes...)
+		}
+		owner, seen := v.Tree(tree.TreeName(first.Name)), make(map[string]bool)
+		for _, user := range users {
+			if child := cmp.Or(owner.Kin(user), user); !seen[child] {
+				seen[child], programs[t.Generation] = true, append(programs[t.Generation], owner.Program(user))
+			}
+		}
+	}
+	return programs
+}
+
+func (s *volumeState) isUsed() bool { return len(s.volumes)+len(s.transfers)+len(s.backups.copies) > 0 }
+
+// find returns the volume with a full name, or the zero value.
+func (s *volumeState) find(name string) fsm.Volume {
+	i, exists := slices.BinarySearchFunc(s.volumes, name, func(v fsm.Volume, name string) int { return strings.Compare(v.Name, name) })
+	if !exists {
+		return fsm.Volume{}
+	}
+	return s.volumes[i]
+}
+
+func (s *volumeState) hasTransfer(generation uint64) bool {
+	return slices.ContainsFunc(s.transfers, func(t fsm.Transfer) bool { return t.Generation == generation })
+}
+
+// usedBy returns the existing volumes of all instances of a worker.
+func (s *volumeState) usedBy(p program) (volumes []fsm.Volume) {
+	for _, wanted := range p.spec.Program.Volumes {
+		name := wanted.FullName(tree.TreeName(p.path), "")
+		for _, v := range s.volumes {
+			if v.Name == name || strings.HasPrefix(v.Name, name+"/") {
+				volumes = append(volumes, v)
+			}
+		}
+	}
+	return volumes
+}
+
+// involvedNodes returns the ids of the nodes that are the home of a volume, the target of a transfer, or have or get a backup.
+func (s *volumeState) involvedNodes() map[string]bool {
+	ids := make(map[string]bool)
+	for _, v := range s.volumes {
+		ids[v.Home] = true
+		if v.Mirror.HasImage() && v.Mirror.Standby != "" {
+			ids[v.Mirror.Standby] = true
+		}
+	}
+	for _, t := range s.transfers {
+		ids[t.To] = ids[t.To] || t.Phase != fsm.TransferChoosing
+	}
+	for _, c := range s.backups.copies {
+		ids[c.Node] = true
+	}
+	for _, run := range s.backups.activeRuns() {
+		ids[run.To] = true
+	}
+	return ids
+}
+
+// planFor returns the part of a node's plan that is about volumes.
+func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) plan.Volumes {
+	p := plan.Volumes{LastGeneration: s.last}
+	for _, v := range s.volumes {
+		p.All = append(p.All, volumeFor(node, v))
+		p.IsStandby = p.IsStandby || v.Mirror.HasImage() && v.Mirror.Standby == node
+		p.RecordsMarks = p.RecordsMarks || v.Home == node
+		if volumestatus.AvailabilityOn(roster.Node(v.Home)) != volumestatus.Available {
+			p.HomeIsDown = append(p.HomeIsDown, v.Name)
+		}
+	}
+	for _, v := range s.removed {
+		p.Removed = append(p.Removed, plan.Volume{Name: v.Name, ID: v.ID})
+	}
+	for _, t := range s.transfers {
+		t.Volumes = s.copiedVolumes(t)
+		switch {
+		case t.Phase == fsm.TransferChoosing, len(t.Volumes) == 0:
+		case t.To == node:
+			incoming := transferFor(t, p.All, roster.Node(t.From))
+			if programs := s.programs[t.Generation]; len(programs) > 0 {
+				incoming.Program, incoming.OtherPrograms = programs[0], programs[1:]
+			}
+			p.Incoming = append(p.Incoming, incoming)
+		case t.From == node:
+			p.Outgoing = append(p.Outgoing, transferFor(t, p.All, roster.Node(t.To)))
+		}
+	}
+	s.backups.addToPlan(&p, node, roster, unseal)
+	return p
+}
+
+func volumeFor(node string, v fsm.Volume) plan.Volume {
+	p := plan.Volume{Name: v.Name, ID: v.ID, Generation: v.Generation, Here: v.Home == node, Created: v.Created}
+	if p.Here {
+		p.Mark, p.AcceptsOlder = v.Mark, v.AcceptsOlder
+	}
+	return p
+}
+
+// transferFor describes a transfer to one of its nodes. other is its other node, and may be nil.
+func transferFor(t fsm.Transfer, all []plan.Volume, other *fsm.Node) plan.Transfer {
+	p := plan.Transfer{Generation: t.Generation, Kind: plan.TransferKind(t.Kind), Final: t.Phase == fsm.TransferFinal}
+	if other != nil {
+		p.Peer = peerOf(other)
+	}
+	for _, name := range t.Volumes {
+		volume := plan.Volume{Name: name, ID: t.Generation}
+		if i := slices.IndexFunc(all, func(v plan.Volume) bool { return v.Name == name }); i >= 0 {
+			volume = all[i]
+		}
+		p.Volumes = append(p.Volumes, volume)
+	}
+	return p
+}

@@ -1,0 +1,52 @@
+//go:build linux
+
+package uplink_test
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/test/poll"
+)
+
+func TestFixedAddressLeadsToTheMachine(t *testing.T) {
+	runInLab(t, func(l lab) {
+		router, u := l.newRouter()
+		machine := &host{address: netmap.Machine.String()}
+		l.startServer(machine)
+		l.wantReachable(router, machine)
+		l.wantBlocked(l.left, machine)
+
+		published, err := net.Listen("tcp4", "192.0.2.1:80")
+		l.check(err)
+		defer published.Close()
+		u.SetBindAddress(netip.MustParseAddr("192.0.2.1"))
+		l.check(u.Restore())
+		l.wantReachable(router, machine)
+		l.keepConnection(router, machine.address+":80")
+	})
+}
+
+func TestSegmentsFitASmallMTU(t *testing.T) {
+	runInLab(t, func(l lab) {
+		router, _ := l.newRouter()
+		l.runShell("ip link set left mtu 1400")
+		l.keepConnection(router, fmt.Sprint(l.left.address, ":", l.left.port))
+		if sockets := l.runShellOn(router, "ss -tni"); !strings.Contains(sockets, " mss:1348 ") { // 1400 without headers and timestamps
+			l.Errorf("the router has these sockets:\n%s", sockets)
+		}
+	})
+}
+
+// keepConnection opens a connection that stays open until the test ends.
+func (l lab) keepConnection(from *host, address string) {
+	l.enterHost(from, func() {
+		conn, err := net.DialTimeout("tcp4", address, poll.Deadline)
+		l.check(err)
+		l.Cleanup(func() { conn.Close() })
+	})
+}

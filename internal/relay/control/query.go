@@ -1,0 +1,63 @@
+package control
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/relay"
+)
+
+// This file answers queries from the API.
+
+// Addresses returns the addresses that the node knows. The caller must not change them.
+func (c *Controller) Addresses() []link.Address {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.known.Addresses.List
+}
+
+// Ask asks the relay for the state of its addresses.
+func (c *Controller) Ask(ctx context.Context, q relay.Request) (usage map[string]relay.Usage, err error) {
+	c.mu.Lock()
+	s := c.activeRelay()
+	for _, other := range c.sessions { // while a new relay starts, ask the previous one
+		if !c.servesCurrentAddresses(s) && !other.retired && c.servesCurrentAddresses(other) {
+			s = other
+		}
+	}
+	c.mu.Unlock()
+	if s == nil {
+		return nil, errors.New("cannot ask the relay: it does not run")
+	}
+	conn, err := c.cfg.Machine.DialRelay(ctx, s.number)
+	if err == nil {
+		limit := maxRestartPause
+		if q.Sites != nil && q.Sites.Probe != nil {
+			limit += q.Sites.Probe.Patience
+		}
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		context.AfterFunc(ctx, func() { conn.Close() })
+		stream := link.NewStream(conn)
+		if err = stream.Write(q); err == nil {
+			err = stream.Read(&usage)
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot ask the relay: %w", err)
+	}
+	return usage, nil
+}
+
+// Gate returns the port on which the relay listens for other relays. It returns 0 while the cluster has
+// no ports.
+func (c *Controller) Gate() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.declared) == 0 {
+		return 0
+	}
+	return c.gate
+}

@@ -1,0 +1,146 @@
+package relay
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/network/sockets"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file has the messages between agent and relay, which travel on a link.Stream. After an upgrade
+// the two run different versions, so the field names must not change.
+
+// Request is the first message on a connection to Config.Control. If it is empty, Reports and Updates
+// follow. Otherwise the answer is a map from address ID to Usage.
+type Request struct {
+	// Usage asks for the usage of all addresses. Check names one address, and asks whether it is served.
+	Usage bool
+	Check string
+	// Open names an address without At. The relay accepts one TCP connection for it, at Usage.Listens.
+	Open string
+	// Sites asks the proxy for URLs. Its answer is in Usage.Sites of the empty ID.
+	Sites *site.Query
+}
+
+// Usage is the state of an address on one node.
+type Usage struct {
+	Open, Held int
+	// Listens is where the relay accepts TCP connections from inside the cluster. It is empty if the
+	// relay does not listen.
+	Listens string
+	// Serves is true if a connection would find a program that is ready.
+	Serves bool
+	// Sites is the answer to Request.Sites.
+	Sites *site.Report
+}
+
+// Node is what a relay must know of its node.
+type Node struct {
+	Cluster, ID string
+	// Bind is the address for the gate and for published ports. If it is on loopback, the relays of a cluster
+	// share the addresses of their machine.
+	Bind netip.Addr
+	// Gate is the preferred port for the gate. Reserved lists the ports that the node itself uses.
+	Gate     int
+	Reserved []int
+	// Hold is the hold time for ports that do not set their own.
+	Hold time.Duration
+	// Key is the node's key in PEM format. The other fields are as in mux.Keys.
+	Key, Certificate, Token []byte
+	CA                      [][]byte
+	// RequestLog is the file to which requests for URLs are logged. If it is empty, they are not.
+	RequestLog string
+}
+
+// Run is a process on this node that has ports.
+type Run struct {
+	tree.Ref
+	// Fence is the run's fencing token. It is zero unless the run is exclusive.
+	Fence fence.Token
+	// Ports are the run's ports. Listen is set in each of them.
+	Ports []tree.Port
+	// If Checked is true, the run gets connections only while it is Up, except at an address of its own
+	// (tree.Port.Each). Otherwise it gets them as soon as it listens.
+	Checked, Up bool
+	// Shut is true if the run is about to stop.
+	Shut bool
+	// Netns is as in sockets.Port.
+	Netns string `json:",omitempty"`
+	// DefaultDrain is as in link.Address.
+	DefaultDrain time.Duration `json:",omitempty"`
+}
+
+// Listens returns the ports on which the run's program listens.
+func (r *Run) Listens() (all []sockets.Port) {
+	for _, p := range r.Ports {
+		for _, network := range p.Protocol.Networks() {
+			all = append(all, sockets.Port{Network: network, Number: p.Listen, Netns: r.Netns})
+		}
+	}
+	return all
+}
+
+// Update is a message from an agent to its relay. Each part that is set replaces the previous value. The
+// first Update must have Node.
+type Update struct {
+	Node  *Node
+	Ports link.PortsDown
+	Runs  *Runs
+	// Services has the address at which containers reach each child, by its path. It is nil on a node without containers.
+	Services *Services
+	// Network has the router and the names of the node's containers.
+	Network *netmap.RelayView
+	// Lease is the time until which exclusive runs may exchange data with clients. It never moves back.
+	Lease time.Duration
+	// Retire tells the relay to accept no more connections, and to exit when the last one has ended.
+	Retire bool
+}
+
+// Runs lists all runs of a node.
+type Runs struct{ List []Run }
+
+// Services has the addresses of children for containers.
+type Services struct{ ByPath map[string]netip.Addr }
+
+const heartbeatInterval = 2 * time.Second
+
+// Report is a message from a relay to its agent. It is sent when the agent connects, and whenever its
+// content changes.
+type Report struct {
+	// Heartbeat is set, with no other field, when nothing has changed for heartbeatInterval.
+	Heartbeat bool
+	// Known is set in the first Report only. It holds what earlier agents have sent.
+	Known *link.PortsDown
+	// KnownServices is set in the first Report too. ServesContainers is true if the relay has received any Services.
+	KnownServices    *Services
+	ServesContainers bool
+	// Network says which Update.Network the relay serves.
+	Network netmap.Served
+	// Lease and Retired repeat what the relay has received in Updates.
+	Lease   time.Duration
+	Retired bool
+	// Sum is the checksum of the addresses that the relay serves.
+	Sum string
+	// Gate is the port on which other relays reach this relay.
+	Gate int
+	// Follow are the IDs of the addresses that clients have used.
+	Follow []string
+	Faults []Fault
+	// Drained are the runs that are shut, and may be stopped now.
+	Drained []tree.Ref
+	// Unreachable has the ids of the lost nodes with kept runs that do not answer this relay either.
+	Unreachable []string
+}
+
+// Fault is an address on which the relay cannot listen, or whose clients cannot reach a program of this
+// node.
+type Fault struct {
+	ID        string
+	Published bool
+	Why       string
+}

@@ -1,0 +1,275 @@
+package relay
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/relay/proxy"
+)
+
+// This file gives the proxy its connections to programs. Each is an ordinary flow through a gate, whose client is the proxy.
+
+const (
+	// RequestDrainTime is the default of tree.Port.Drain for the requests to a URL.
+	RequestDrainTime = 30 * time.Second
+	// errorPenalty is for how long an error counts as an open connection when instances are compared.
+	errorPenalty = time.Second
+	// A relay with crowdedConnections refuses requests of other nodes for an instance that has manyRequests. With
+	// maxForwardedConnections it refuses all of them, and keeps the rest of MaxConnections for other ports.
+	crowdedConnections      = MaxConnections * 3 / 4
+	maxForwardedConnections = MaxConnections * 7 / 8
+	manyRequests            = 256
+)
+
+// requestGates implements proxy.Gates.
+type requestGates struct{ r *relay }
+
+// ChooseInstance implements proxy.Gates.
+func (g requestGates) ChooseInstance(addressID string) string {
+	r := g.r
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	route := r.known.Routes[addressID]
+	if len(route) == 0 {
+		return ""
+	}
+	return route[r.table.Next(route, r.cfg.Clock(), r.rng.IntN)].Path
+}
+
+// NoteError implements proxy.Gates.
+func (g requestGates) NoteError(instance string) {
+	g.r.withLock(func() { g.r.table.Count(instance, +1) })
+	time.AfterFunc(errorPenalty, func() { g.r.withLock(func() { g.r.table.Count(instance, -1) }) })
+}
+
+// Connect implements proxy.Gates.
+func (g requestGates) Connect(ctx context.Context, target proxy.Target) (proxy.Conn, error) {
+	r := g.r
+	r.mu.Lock()
+	a := r.addresses[target.Address]
+	if a == nil || !a.Wanted {
+		r.mu.Unlock()
+		return nil, proxy.ErrNoInstance
+	}
+	if target.Avoid != "" {
+		r.table.Avoid(target.Avoid, r.cfg.Clock()+avoidAfterRefusal)
+	}
+	q := a.newQuestion("tcp")
+	q.Published, q.Use, q.admits = true, target.Use, instanceFilter(target, r.known.Routes[a.id])
+	attempt := r.tryBackends
+	if a.held > 0 && q.admits == nil {
+		attempt = r.tryBackendsInTurn
+	}
+	wanted, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(a.ctx, cancel)()
+	ctx, endHold := context.WithTimeout(wanted, cmp.Or(a.Hold, r.node.Hold))
+	defer endHold()
+	r.mu.Unlock()
+	f := attempt(ctx, a, q)
+	if f == nil && q.admits == nil {
+		f = r.waitForProgram(ctx, a, q)
+	}
+	if f == nil && q.admits == nil && ctx.Err() != nil {
+		f = r.waitForUpdate(wanted, a, q, false)
+	}
+	if f == nil {
+		return nil, proxy.ErrNoInstance
+	}
+	if c, isRemote := f.server.(*channel); isRemote && q.Use == proxy.ManyRequests {
+		endReuse := func() { r.withLock(f.endReuse) }
+		if !c.onLastRequest(func() { r.wg.Go(endReuse) }) {
+			endReuse()
+		}
+	}
+	return &requestConn{r: r, f: f}, nil
+}
+
+// admitForwardedRequest reports whether this node has room for a request that the proxy of another node has admitted. Several
+// proxies together could otherwise fill the node of a program that hangs.
+func (r *relay) admitForwardedRequest(q question) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	x, server := r.runs[q.Path], r.sites.proxy
+	if x == nil || server == nil {
+		return true
+	}
+	mustGiveWay := len(x.entered) >= manyRequests && (r.busy > crowdedConnections || server.IsShortOfMemory())
+	if !mustGiveWay && r.busy <= maxForwardedConnections {
+		return true
+	}
+	for _, a := range r.addresses {
+		if a.HasURL && a.Serves(q.Path) && a.Name == q.Port {
+			server.NoteRefusedAtGate(a.id)
+		}
+	}
+	return false
+}
+
+// instanceFilter returns the value of question.admits for a target.
+func instanceFilter(target proxy.Target, route []link.Backend) func(link.Backend) bool {
+	switch {
+	case target.Only != "":
+		return func(b link.Backend) bool { return b.Path == target.Only }
+	case target.OtherRevisionThan != "":
+		wasOutdated := slices.ContainsFunc(route, func(b link.Backend) bool { return b.Path == target.OtherRevisionThan && b.Outdated })
+		return func(b link.Backend) bool { return b.Outdated != wasOutdated }
+	}
+	return nil
+}
+
+// endReuse makes the proxy close a connection that it keeps for later requests: now if it is idle, and otherwise after its
+// answer. The caller holds relay.mu.
+func (f *flow) endReuse() {
+	if f.use != proxy.ManyRequests {
+		return
+	}
+	f.isLastRequest = true
+	if c, isRemote := f.client.(*channel); isRemote {
+		c.announceLastRequest()
+	} else if f.isIdle {
+		f.closeIdle()
+	}
+}
+
+// closeIdle ends a connection between two requests. The program gets a moment to close it without a reset, which some
+// programs would log. The caller holds relay.mu.
+func (f *flow) closeIdle() {
+	if f.broken {
+		return
+	}
+	f.broken = true
+	_ = f.server.closeWrite() // if this fails, the connection has ended already
+	time.AfterFunc(halfCloseTimeout, f.server.cut)
+}
+
+// requestDrainOf returns how long a planned stop of x waits for requests, unless the port sets a time. While the only instance
+// drains, new requests are held, and most of their hold time must be left for the next run to start. The caller holds mu.
+func (r *relay) requestDrainOf(x *run) time.Duration {
+	limit := RequestDrainTime
+	for _, a := range r.addresses {
+		route := r.known.Routes[a.id]
+		if a.HasURL && a.Serves(x.Path) && (len(route) <= 1 || route[1].Kept) { // kept runs come last
+			limit = min(limit, cmp.Or(a.Hold, r.node.Hold)/3)
+		}
+	}
+	return limit
+}
+
+// requestConn implements proxy.Conn.
+type requestConn struct {
+	r      *relay
+	f      *flow
+	piece  *piece // nil while nothing is unread
+	unread []byte
+	closed sync.Once
+}
+
+var _ proxy.Conn = (*requestConn)(nil)
+
+// Run implements proxy.Conn.
+func (c *requestConn) Run() site.Run { return site.Run{Path: c.f.path, Epoch: uint64(c.f.epoch)} }
+
+// Read implements proxy.Conn.
+func (c *requestConn) Read(b []byte) (int, error) {
+	if c.piece == nil {
+		p, err := c.f.server.readPiece()
+		switch {
+		case c.f.needsLease() && !c.r.holdsLease():
+			return 0, errLease
+		case err != nil:
+			return 0, err
+		case c.f.onAnswer != nil:
+			c.f.onAnswer()
+		}
+		c.piece, c.unread = p, p.data()
+	}
+	n := copy(b, c.unread)
+	c.unread = c.unread[n:]
+	if len(c.unread) == 0 {
+		c.piece.free()
+		c.piece = nil
+	}
+	return n, nil
+}
+
+// Write implements proxy.Conn.
+func (c *requestConn) Write(b []byte) (written int, err error) {
+	for written < len(b) {
+		if c.f.needsLease() && !c.r.holdsLease() {
+			return written, errLease
+		}
+		size := min(len(b)-written, maxPiece)
+		p := allocPiece(size)
+		p.n = copy(p.payloadBuffer()[:size], b[written:])
+		err := c.f.server.writePiece(p)
+		p.free()
+		if err != nil {
+			return written, err
+		}
+		written += size
+	}
+	return written, nil
+}
+
+// Suspend implements proxy.Conn.
+func (c *requestConn) Suspend() bool {
+	c.r.mu.Lock()
+	defer c.r.mu.Unlock()
+	if !c.r.flows[c.f] {
+		return false
+	}
+	c.setIdle(true)
+	return c.isReusable()
+}
+
+// Resume implements proxy.Conn.
+func (c *requestConn) Resume() bool {
+	c.r.mu.Lock()
+	defer c.r.mu.Unlock()
+	if !c.isReusable() {
+		return false
+	}
+	c.setIdle(false)
+	return true
+}
+
+// isReusable reports whether the connection may carry another request. The caller holds relay.mu.
+func (c *requestConn) isReusable() bool {
+	return !c.f.broken && !c.f.isLastRequest && !c.r.retired && !c.r.table.Stale(c.f.path, c.f.fence)
+}
+
+// setIdle keeps an idle connection out of the counts by which instances are compared. The caller holds relay.mu.
+func (c *requestConn) setIdle(isIdle bool) {
+	if c.f.isIdle == isIdle {
+		return
+	}
+	change := +1
+	if isIdle {
+		change = -1
+	}
+	c.f.isIdle = isIdle
+	c.f.address.open += change
+	c.r.table.Count(c.f.path, change)
+}
+
+// Close implements proxy.Conn.
+func (c *requestConn) Close() error {
+	c.closed.Do(func() {
+		c.r.mu.Lock()
+		defer c.r.mu.Unlock()
+		if c.f.isIdle {
+			c.f.closeIdle()
+		} else {
+			c.f.cut()
+		}
+		c.setIdle(false)
+		c.r.removeFlow(c.f)
+	})
+	return nil
+}

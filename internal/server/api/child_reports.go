@@ -1,0 +1,96 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/agent/childreport"
+)
+
+// This file serves what children report about themselves, and the results of their health
+// checks. These are not replicated: they may change many times a second, and no decision
+// depends on them. The node that runs a child keeps its last report and is asked for it.
+
+func (s *Server) addChildReportRoutes() {
+	route := newGetOperation("says", "/v1/says", "children", "Get the status texts and health of workers from the node where they run")
+	route.Description = "Covers one worker, or all workers on a node that report a status or have a liveness check. " +
+		"Empty if it does not run, or reports nothing. This is not replicated: if the node cannot be reached, the answer is an error."
+	addRoute(s, read, access.View, route, s.getChildReports)
+}
+
+type saysInput struct {
+	Asked
+	Path string `query:"path" maxLength:"8192" doc:"Path of a worker. The default is all workers on the node" example:"shop/web/api"`
+	Node string `query:"node" maxLength:"256" doc:"Node to ask, by name or id. The default is the node where the worker runs"`
+}
+
+func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]apitype.Says], error) {
+	if !requestInfoOf(ctx).here {
+		if err := s.ensureFresh(ctx, in.Asked); err != nil {
+			return nil, err
+		}
+		n, err := s.findReportingNode(in.Path, in.Node)
+		switch {
+		case err != nil:
+			return nil, err
+		case n == nil:
+			return &answer[[]apitype.Says]{s.replicaIndex(), []apitype.Says{}}, nil
+		case n.ID != s.cfg.Self.ID:
+			return nil, redirectToNode(ctx, "the child", n)
+		}
+	}
+	list := []apitype.Says{}
+	for _, p := range s.cfg.Live() {
+		r := childreport.FromProcess(p)
+		if (in.Path == "" || r.Path == in.Path) && in.mayShow(r.Path) && r.HasText() {
+			list = append(list, saysOf(r, s.cfg.Self.Name))
+		}
+	}
+	return &answer[[]apitype.Says]{s.replicaIndex(), list}, nil
+}
+
+// saysOf converts a child's report to the type that the API returns.
+func saysOf(r childreport.Report, node string) apitype.Says {
+	return apitype.Says{
+		Path: r.Path, Node: node, PID: r.PID, Status: r.Status, NotReady: r.NotReady, NotEnforced: r.NotEnforced,
+		Health: r.Health, Severity: r.Severity, Reason: r.Reason, Hooks: r.Hooks, Waiting: cmp.Or(r.Waiting, r.StartupFailure),
+	}
+}
+
+// findReportingNode returns the node to ask for reports: the requested node, or else the node that runs
+// the worker at path. It returns nil if the worker is not running.
+func (s *Server) findReportingNode(path, requestedNode string) (n *fsm.Node, err error) {
+	s.readState(func(p *stateReader) {
+		key := requestedNode
+		switch {
+		case path != "":
+			t, st, fault := p.findChild(path)
+			if err = fault; err == nil && st.Supervisor {
+				err = badRequest("%s is a supervisor, and reports nothing; name one of its workers: %s", path, formatFirstWorkers(t, path))
+			}
+			if err != nil {
+				return
+			}
+			key = cmp.Or(key, st.Node)
+		case key == "":
+			err = badRequest("name a worker (path), or a node")
+			return
+		}
+		if key == "" {
+			return
+		}
+		if n, err = p.v.Node(key); err != nil {
+			err = notFound("there is no node %q", requestedNode)
+			return
+		}
+		if n.State != fsm.NodeAlive {
+			err = newProblem(http.StatusBadGateway, apitype.CodeUnreachable, fmt.Sprintf("cannot ask node %s: it %s", n.Name, describeNodeState(n.State)))
+		}
+	})
+	return n, err
+}

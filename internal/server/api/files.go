@@ -1,0 +1,273 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/leader"
+	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/storage/fileapi"
+	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/storage/store"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file has the routes that upload and download the files of a tree. The leader passes manifests and blocks on to a
+// store as streams; the store checks them.
+
+const binaryType = "application/octet-stream"
+
+type treeFilesInput struct {
+	Name string `path:"name" maxLength:"64" doc:"Name of the tree"`
+}
+
+type folderInput struct {
+	Name   string `path:"name" maxLength:"64" doc:"Name of the tree"`
+	Digest string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
+}
+
+type beginUploadInput struct {
+	Name   string `path:"name" maxLength:"64" doc:"Name of the tree"`
+	Digest string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
+	Base   string `query:"base" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of a folder of this tree. The manifest leaves out the hashes of files whose fingerprints that folder has"`
+}
+
+type readBlocksInput struct {
+	Name   string `path:"name" maxLength:"64" doc:"Name of the tree"`
+	Digest string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
+	Body   fileapi.WantedBlocks
+}
+
+func (in *treeFilesInput) treeOfFiles() string   { return in.Name }
+func (in *folderInput) treeOfFiles() string      { return in.Name }
+func (in *beginUploadInput) treeOfFiles() string { return in.Name }
+func (in *readBlocksInput) treeOfFiles() string  { return in.Name }
+
+func (in *folderInput) folder() plan.Folder { return plan.Folder{Tree: in.Name, Digest: in.Digest} }
+
+func (s *Server) addFileRoutes() {
+	const files, one = "/v1/trees/{name}/files", "/v1/trees/{name}/files/{digest}"
+	operation := func(method, id, path, summary, request, response string) huma.Operation {
+		op := newOperation(method, id, path, "files", summary)
+		if request != "" {
+			op.RequestBody = rawRequest(binaryType, request)
+		}
+		if response != "" {
+			op.Responses = rawResponse(binaryType, response)
+		}
+		return op
+	}
+	const manifest, blocks = "The manifest of the folder", "A stream of blocks"
+	addRoute(s, read, access.Operate, operation("GET", "files", files, "List the folders of a tree's current revision, and the architectures of the nodes", "", ""), s.getTreeFiles)
+	addRoute(s, bulk, access.Operate, operation("POST", "plan-upload", one+"/plan", "Show what the upload of a folder would send, and which files differ", manifest, ""), s.previewUpload)
+	const deploy = "The tree file and the folders to upload, as JSON"
+	addRoute(s, bulk, access.Operate, operation("POST", "plan-room", files+"/plan-room", "Show which revisions would give way to an upload", deploy, ""), s.planRoom)
+	addRoute(s, bulk, access.Admin, operation("POST", "make-room", files+"/make-room", "Give up old revisions if room for an upload is short", deploy, ""), s.makeRoom)
+	prune := operation("POST", "prune", files+"/prune", "Give up the old revisions whose files take room", "", "")
+	addRoute(s, bulk, access.Admin, prune, s.pruneRevisions)
+	addRoute(s, bulk, access.Admin, operation("GET", "fingerprints", one+"/fingerprints", "Get a short hash of each file of a folder on the leader, to shorten the manifest of the next upload", "", "The fingerprints"), s.getFingerprints)
+	addRoute(s, bulk, access.Admin, operation("PUT", "begin-upload", one+"/manifest", "Begin or resume the upload of a folder, and list the missing blocks", manifest, ""), s.beginUpload)
+	addRoute(s, bulk, access.Admin, operation("POST", "upload-blocks", one+"/blocks", "Upload blocks; after the code conflict, begin the upload again", blocks, ""), s.uploadBlocks)
+	addRoute(s, bulk, access.Admin, operation("POST", "finish-upload", one+"/finish", "Finish the upload of a folder", "", ""), s.finishUpload)
+	addRoute(s, bulk, access.Admin, operation("POST", "stage-files", files+"/stage", "Make nodes fetch uploaded folders, and get their progress; repeat this until it is ready", "", ""), s.stageFiles)
+	addRoute(s, bulk, access.Admin, operation("GET", "manifest", one+"/manifest", "Download the manifest of a folder", "", manifest), s.getManifest)
+	addRoute(s, bulk, access.Admin, operation("POST", "read-blocks", one+"/read", "Download blocks of a folder", "", blocks), s.readBlocks)
+}
+
+// fileCoordinator returns the coordinator, or an error if the cluster cannot ship files.
+func (s *Server) fileCoordinator() (*leader.Coordinator, error) {
+	if s.cfg.Shipping == nil {
+		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, "the leader has no store, so the cluster cannot use `image` or `files`")
+	}
+	return s.cfg.Shipping, nil
+}
+
+// storeProblem converts an error of a node's store into an answer.
+func storeProblem(node string, err error) *apitype.Problem {
+	text := fmt.Sprintf("node %s: %v", node, err)
+	switch {
+	case errors.Is(err, store.ErrBadInput):
+		return badRequest("%v", err)
+	case errors.Is(err, store.ErrNoSpace):
+		return newProblem(http.StatusConflict, apitype.CodeRefused, text+"; free disk space there, then apply again")
+	case errors.Is(err, store.ErrUnusable):
+		return newProblem(http.StatusConflict, apitype.CodeRefused, text)
+	case errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrConflict):
+		return newProblem(http.StatusConflict, apitype.CodeConflict, text)
+	}
+	return newProblem(http.StatusBadGateway, apitype.CodeUnreachable, text)
+}
+
+func (s *Server) getTreeFiles(ctx context.Context, in *treeFilesInput) (*answer[fileapi.TreeFiles], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	current, index, err := s.readTreeSpec(ctx, Asked{}, in.Name)
+	if err != nil {
+		return nil, err
+	}
+	architectures, err := c.Architectures(ctx)
+	if err != nil {
+		return nil, err
+	}
+	files := fileapi.TreeFiles{Architectures: make(map[string]string), Current: listFolders(current)}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		files.Level = v.Level()
+		names := nodeNamesOf(v)
+		for id, arch := range architectures {
+			files.Architectures[names.nameOf(id)] = arch
+		}
+	})
+	present := make(map[plan.Folder]bool)
+	for _, report := range c.Reports() { // Architectures has waited for them
+		for _, f := range report.Have {
+			present[f] = true
+		}
+	}
+	for i, f := range files.Current {
+		files.Current[i].Present = present[plan.Folder{Tree: in.Name, Digest: f.Digest}]
+	}
+	return &answer[fileapi.TreeFiles]{index, files}, nil
+}
+
+// listFolders returns the folders of a spec, which may be nil.
+func listFolders(s *tree.Spec) []fileapi.CurrentFiles {
+	all := []fileapi.CurrentFiles{}
+	if s == nil {
+		return all
+	}
+	s.EachProgram(func(path string, p *tree.Program) {
+		for _, f := range p.Files {
+			all = append(all, fileapi.CurrentFiles{Path: path, Arch: f.Arch, Digest: f.Digest, SHA256: f.SHA256})
+		}
+		if p.Container == nil {
+			return
+		}
+		for _, f := range p.Container.Folders {
+			all = append(all, fileapi.CurrentFiles{Path: path, Arch: f.Arch, Digest: f.Digest, Image: p.Container.Image, ImageInfo: p.Container.Info})
+		}
+		for _, m := range p.Container.Mounts {
+			if m.Host == "" {
+				all = append(all, fileapi.CurrentFiles{Path: path, Digest: m.Files.Digest, SHA256: m.Files.SHA256, Mount: m.Path, File: m.File})
+			}
+		}
+		for _, m := range p.Container.FirstContent {
+			all = append(all, fileapi.CurrentFiles{
+				Path: path, Digest: m.Files.Digest, SHA256: m.Files.SHA256, Mount: m.Path, File: m.File, FirstContent: true,
+			})
+		}
+	})
+	return all
+}
+
+func (s *Server) getFingerprints(ctx context.Context, in *folderInput) (*huma.StreamResponse, error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	return s.bulkAnswer(binaryType, func(w io.Writer) error {
+		body, err := c.Local().Fingerprints(c.WhileLocalAnswers(ctx), in.folder())
+		if err != nil {
+			return storeProblem(s.cfg.Self.Name, err)
+		}
+		defer body.Close()
+		_, err = io.Copy(w, body)
+		return err
+	}), nil
+}
+
+// storeForUpload returns the leader's store. For a caller who may download the files of all trees, the store copies a folder
+// that another tree has.
+func (s *Server) storeForUpload(ctx context.Context, c *leader.Coordinator) *store.Client {
+	if rights, err := s.rightsFromReplica(ctx); err == nil && isClusterAdmin(rights) {
+		return c.Local().ReadingAllTrees()
+	}
+	return c.Local()
+}
+
+func (s *Server) beginUpload(ctx context.Context, in *beginUploadInput) (*answer[fileapi.MissingBlocks], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	f := plan.Folder{Tree: in.Name, Digest: in.Digest}
+	upload, err := s.storeForUpload(ctx, c).BeginUpload(c.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
+	if err != nil {
+		return nil, storeProblem(s.cfg.Self.Name, err)
+	}
+	return &answer[fileapi.MissingBlocks]{s.replicaIndex(), fileapi.MissingBlocks{Complete: upload.Complete, Blocks: upload.Missing}}, nil
+}
+
+func (s *Server) uploadBlocks(ctx context.Context, in *folderInput) (*answer[apitype.Done], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Local().UploadBlocks(c.WhileLocalAnswers(ctx), in.folder(), bulkBodyOf(ctx)); err != nil {
+		return nil, storeProblem(s.cfg.Self.Name, err)
+	}
+	return s.doneAnswer("the blocks are stored"), nil
+}
+
+func (s *Server) finishUpload(ctx context.Context, in *folderInput) (*answer[apitype.Done], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Local().FinishUpload(c.WhileLocalAnswers(ctx), in.folder()); err != nil {
+		return nil, storeProblem(s.cfg.Self.Name, err)
+	}
+	return s.doneAnswer("the folder is complete"), nil
+}
+
+func (s *Server) getManifest(ctx context.Context, in *folderInput) (*huma.StreamResponse, error) {
+	return s.bulkAnswer(binaryType, func(w io.Writer) error {
+		return s.copyFromHolder(ctx, w, in.folder(), func(from *store.Client) (io.ReadCloser, error) {
+			return from.EncodedManifest(ctx, in.folder())
+		})
+	}), nil
+}
+
+func (s *Server) readBlocks(ctx context.Context, in *readBlocksInput) (*huma.StreamResponse, error) {
+	f := plan.Folder{Tree: in.Name, Digest: in.Digest}
+	return s.bulkAnswer(binaryType, func(w io.Writer) error {
+		return s.copyFromHolder(ctx, w, f, func(from *store.Client) (io.ReadCloser, error) { return from.Blocks(ctx, f, in.Body.Blocks) })
+	}), nil
+}
+
+// copyFromHolder copies to w what open returns for the first store that has a folder and answers.
+func (s *Server) copyFromHolder(ctx context.Context, w io.Writer, f plan.Folder, open func(*store.Client) (io.ReadCloser, error)) error {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return err
+	}
+	holders, err := c.Holders(ctx, f)
+	if err != nil {
+		return err
+	}
+	problem := notFound("no reachable node has the folder %s of the tree %q", f.Digest, f.Tree)
+	for _, holder := range holders {
+		from, err := c.Client(holder.ID)
+		if err != nil {
+			continue // it has just left
+		}
+		defer from.Close()
+		body, err := open(from)
+		if err == nil {
+			defer body.Close()
+			_, err = io.Copy(w, body)
+			return err
+		}
+		problem = storeProblem(holder.Name, err)
+	}
+	return problem
+}

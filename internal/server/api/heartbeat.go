@@ -1,0 +1,111 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/leader/notify"
+	"github.com/selfware/selfware/internal/model/notice"
+)
+
+// heartbeatPath is the route for the URL of the heartbeat, which is a secret.
+const heartbeatPath = notifyPath + "/heartbeat"
+
+type heartbeatInput struct {
+	Written
+	Body apitype.Heartbeat
+}
+
+func (s *Server) setHeartbeat(ctx context.Context, in *heartbeatInput) (*answer[apitype.Done], error) {
+	to := notify.Receiver{URL: in.Body.URL, Format: notify.JSON} // Validate needs a format
+	if err := to.Validate(); err != nil {
+		return nil, badRequest("%v", err)
+	}
+	sealer, canSeal := s.cfg.Cluster.(heartbeatSealer)
+	if !canSeal {
+		return nil, badRequest("this node cannot encrypt the URL")
+	}
+	r, err := sealer.SetHeartbeat(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, to.URL)
+	if err != nil {
+		return nil, err
+	}
+	message := "the leader sends a heartbeat to " + to.Origin() + " every minute; check it: selfware-node notify show"
+	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: message}}, nil
+}
+
+// heartbeatSealer is a Cluster that can encrypt and store the URL of the heartbeat.
+type heartbeatSealer interface {
+	SetHeartbeat(ctx context.Context, cmd fsm.Command, url string) (fsm.Result, error)
+}
+
+var _ heartbeatSealer = (*cluster.Node)(nil)
+
+func (s *Server) removeHeartbeat(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
+	cmd := fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Heartbeat: new(fsm.Sealed)}}
+	return s.submitCommand(ctx, *in, cmd, "the heartbeat is no longer sent")
+}
+
+func (s *Server) storedHeartbeat() (url fsm.Sealed) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { url = v.Heartbeat() })
+	return url
+}
+
+func (s *Server) decryptHeartbeat(url fsm.Sealed) (to notify.Receiver, err error) {
+	if s.cfg.NotifyKeys == nil {
+		return to, errors.New("this node cannot decrypt the URL")
+	}
+	if to.URL, err = s.cfg.NotifyKeys.NotifyURL(s.cfg.Cluster.Machine(), url); err != nil {
+		err = fmt.Errorf("cannot decrypt the URL: %w", err)
+	}
+	return to, err
+}
+
+// heartbeatStatus returns nil if no heartbeat is set.
+func (s *Server) heartbeatStatus() *apitype.HeartbeatStatus {
+	url := s.storedHeartbeat()
+	if url.Version == 0 {
+		return nil
+	}
+	to, err := s.decryptHeartbeat(url)
+	if err != nil {
+		return &apitype.HeartbeatStatus{Error: err.Error()}
+	}
+	status := s.heartbeats.Status(url.Version)
+	return &apitype.HeartbeatStatus{Origin: to.Origin(), LastSuccess: status.LastSuccess, Error: status.Error}
+}
+
+// heartbeatNotices returns a notice if this node is the leader, and its last heartbeat has failed.
+func (s *Server) heartbeatNotices() []notice.Notice {
+	why := s.heartbeats.Status(heartbeatCluster{s}.URLVersion()).Error
+	if why == "" {
+		return nil
+	}
+	return []notice.Notice{{Kind: notice.HeartbeatFailing, Detail: why}}
+}
+
+// heartbeatCluster implements heartbeat.Cluster.
+type heartbeatCluster struct{ s *Server }
+
+func (c heartbeatCluster) URLVersion() uint64 {
+	if !c.s.cfg.Cluster.Leads() {
+		return 0
+	}
+	return c.s.storedHeartbeat().Version
+}
+
+func (c heartbeatCluster) Verify(ctx context.Context) error { return c.s.cfg.Cluster.Verify(ctx) }
+
+func (c heartbeatCluster) RequestURL(ctx context.Context) error {
+	to, err := c.s.decryptHeartbeat(c.s.storedHeartbeat())
+	if err == nil {
+		err = to.Ping(ctx)
+	}
+	if err != nil && ctx.Err() == nil {
+		c.s.log.Warn("the heartbeat is not delivered", "why", err)
+	}
+	return err
+}

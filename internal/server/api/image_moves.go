@@ -1,0 +1,55 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/tree"
+)
+
+// checkMoveTarget refuses a move that cannot succeed. warning is a line to add to the answer, or empty.
+func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (warning string, err error) {
+	if verb != "move" {
+		return "", nil
+	}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		err = cmp.Or(decide.CheckMove(v, ask.Path, ask.To), checkImageMove(v, ask.Path, ask.To))
+		if text := decide.DescribeFilesLeftByMove(v, ask.Path, ask.To); text != "" {
+			warning = "\nwarning: " + text
+		}
+	})
+	return warning, err
+}
+
+// checkImageMove refuses to move the children at and below path to a node that cannot run one of their images. It leaves an
+// unknown path or node to the move itself.
+func checkImageMove(v fsm.View, path, to string) error {
+	t := v.Tree(tree.TreeName(path))
+	target, err := v.Node(to)
+	if t == nil || err != nil {
+		return nil
+	}
+	top, found := t.Find(path)
+	if !found {
+		return nil
+	}
+	hasHomeOnTarget := func(name string) bool {
+		volume, _ := v.Volume(name)
+		return volume.Home == target.ID
+	}
+	for c := range top.All() {
+		p := t.Program(c.Path())
+		// A move to the home of the child's volumes cancels an earlier move.
+		if p == nil || p.Container == nil || c.PerNode() || slices.ContainsFunc(v.VolumesByPath()[c.Path()], hasHomeOnTarget) {
+			continue
+		}
+		if why := v.WhyNoImage(target.ID, p.HasOwnNetwork()); why != "" {
+			return fmt.Errorf("%w: %s cannot move to %s, which %s", tree.ErrRefused, c.Path(), target.Name, why)
+		}
+	}
+	return nil
+}

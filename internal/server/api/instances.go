@@ -1,0 +1,100 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file adds, removes and lists the instances of named pools.
+
+type instancesInput struct {
+	Written
+	Body apitype.InstanceChange
+}
+
+func (s *Server) addInstanceRoutes() {
+	list := newGetOperation("instances", "/v1/instances", "children", "List the names in a named pool")
+	addRoute(s, read, access.View, list, s.getInstances)
+	change := newOperation(http.MethodPost, "change-instances", "/v1/instances", "children", "Add instances to a named pool, and remove others")
+	addRoute(s, write, access.Operate, change, s.changeInstances)
+}
+
+func (s *Server) getInstances(ctx context.Context, in *PathInput) (*answer[apitype.Instances], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Instances, error) {
+		if t := p.v.Tree(tree.TreeName(in.Path)); t != nil {
+			if names, found := t.Names(in.Path); found {
+				return apitype.Instances{Names: names}, nil
+			}
+		}
+		return apitype.Instances{}, notFound("there is no named pool %q", in.Path)
+	})
+}
+
+func (s *Server) changeInstances(ctx context.Context, in *instancesInput) (*answer[apitype.Done], error) {
+	change := in.Body
+	if err := tree.CheckNames(change.Add, change.Remove); err != nil { // the log need not carry a request that it would refuse
+		return nil, err
+	}
+	note := s.describeVolumesOfNames(change.Path, change.Remove)
+	cmd := fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: change.Path, Add: change.Add, Remove: change.Remove}}
+	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string { return textutil.JoinClauses(describeNameChange(change), note) })
+}
+
+// describeNameChange says what holds after a change, so that a repeated request gets the same answer.
+func describeNameChange(change apitype.InstanceChange) string {
+	describe := func(verb string, names []string) string {
+		names = slices.Compact(slices.Sorted(slices.Values(names)))
+		switch len(names) {
+		case 0:
+			return ""
+		case 1:
+			return fmt.Sprintf("%s %s the instance %s", change.Path, verb, names[0])
+		}
+		return fmt.Sprintf("%s %s these %d instances", change.Path, verb, len(names))
+	}
+	if len(change.Add)+len(change.Remove) == 0 {
+		return change.Path + " is unchanged"
+	}
+	return textutil.JoinClauses(describe("has", change.Add), describe("no longer has", change.Remove))
+}
+
+// describeVolumesOfNames says that the volumes of some instances outlast their removal. It must be called before the removal.
+func (s *Server) describeVolumesOfNames(pool string, names []string) string {
+	return s.volumeNote(func(v fsm.View) string {
+		var left []string
+		for _, name := range names {
+			left = append(left, v.VolumesByPath()[pool+"/"+name]...)
+		}
+		return describeKeptData(slices.DeleteFunc(left, func(name string) bool { return !volumeExists(v, name) || v.VolumeGroup(name).IsShared(name) }))
+	})
+}
+
+// namedPoolNotes says which names the named pools keep under a new file. A file that lacks such a pool is refused.
+func (s *Server) namedPoolNotes(next *tree.Spec) (notes []string) {
+	var pools map[string][]string
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		if t := v.Tree(next.Name); t != nil {
+			pools = t.AllNames()
+		}
+	})
+	for _, path := range sortedKeys(pools) {
+		pool, count := next.Pool(path), len(pools[path])
+		if pool == nil || !pool.Named || count == 0 {
+			continue
+		}
+		note := path + " keeps its " + textutil.Count(count, "name", "names")
+		if count > pool.Max {
+			note += fmt.Sprintf(", although max is %d; no name can be added until it has fewer", pool.Max)
+		}
+		notes = append(notes, note)
+	}
+	return notes
+}

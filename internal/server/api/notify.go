@@ -1,0 +1,177 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/leader/notify"
+	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/view"
+)
+
+// notifyPath is the route for notification settings. Its request bodies contain a secret, like those of
+// secretsPath.
+const notifyPath = "/v1/notify"
+
+// receiverTolerance is how long posts may fail before that is a problem. It covers the restart of a receiver.
+const receiverTolerance = 30 * time.Second
+
+type notifyInput struct {
+	Written
+	Body apitype.Notify
+}
+
+func (s *Server) addNotifyRoutes() {
+	addRoute(s, read, access.Admin, newGetOperation("notify", notifyPath, "monitoring", "Get the receiver of notifications, and the state of delivery"), s.getNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a serious problem begins and when it ends"), s.setNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-notify", notifyPath, "monitoring", "Turn notifications off and delete the URL"), s.removeNotify)
+	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "test-notify", notifyPath+"/test", "monitoring", "Post a test message from the leader"), s.testNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-heartbeat", heartbeatPath, "monitoring", "Make the leader request a URL every minute"), s.setHeartbeat)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-heartbeat", heartbeatPath, "monitoring", "Turn the heartbeat off and delete its URL"), s.removeHeartbeat)
+}
+
+func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[apitype.Done], error) {
+	to := notify.Receiver{URL: in.Body.URL, Format: in.Body.Format, Dashboard: in.Body.Dashboard}
+	if err := to.Validate(); err != nil {
+		return nil, badRequest("%v", err)
+	}
+	if s.cfg.NotifyKeys == nil {
+		return nil, badRequest("this node cannot encrypt the URL")
+	}
+	r, err := s.cfg.NotifyKeys.SetNotify(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, fsm.Notify{Format: to.Format, Dashboard: to.Dashboard}, to.URL)
+	if err != nil {
+		return nil, err
+	}
+	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: "serious problems are posted to " + to.Origin() + "; try it: selfware-node notify test"}}, nil
+}
+
+func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
+	return s.submitCommand(ctx, *in, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Set: new(fsm.Notify)}}, "problems are no longer posted")
+}
+
+func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[apitype.NotifyStatus], error) {
+	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+		return nil, err
+	}
+	set, to, err := s.notifyReceiver()
+	st := apitype.NotifyStatus{Format: set.Format, Origin: to.Origin(), Dashboard: set.Dashboard, Waiting: notify.Open(set.Outbox, nil).Waiting()}
+	if err != nil {
+		st.Error = err.Error()
+	} else if set.Outbox != "" || len(s.receiverNotices()) > 0 {
+		st.Error = s.notifier.LastError()
+	}
+	st.Heartbeat = s.heartbeatStatus()
+	return &answer[apitype.NotifyStatus]{s.replicaIndex(), st}, nil
+}
+
+func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
+	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+		return nil, err
+	}
+	set, to, err := s.notifyReceiver()
+	if set.Format == "" {
+		return nil, notFound("there is no receiver; set one: selfware-node notify set --help")
+	}
+	if now := time.Now(); err == nil {
+		err = to.Post(ctx, []notify.Alert{notify.TestAlert(in.recordedAuthor(ctx), now)}, now)
+	}
+	if err != nil {
+		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("node %s %v", s.cfg.Self.Name, err))
+	}
+	s.notifier.ClearError()
+	index := s.replicaIndex()
+	return &answer[apitype.Done]{index, apitype.Done{Index: index, Message: to.Origin() + " has accepted a test message from node " + s.cfg.Self.Name}}, nil
+}
+
+// receiverNotices returns a notice if the posts of this node keep failing.
+func (s *Server) receiverNotices() []notice.Notice {
+	since := s.notifier.FailingSince()
+	if since.IsZero() || time.Since(since) < receiverTolerance {
+		return nil
+	}
+	return []notice.Notice{{Kind: notice.NotifyFailing, Since: since, Detail: s.notifier.LastError()}}
+}
+
+// notifyReceiver returns the stored notification setting, and a receiver with the decrypted URL.
+func (s *Server) notifyReceiver() (set fsm.Notify, to notify.Receiver, err error) {
+	m := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
+	m.View(func(v fsm.View) { set, to.Cluster = v.Notify(), v.ClusterID() })
+	to.Format = set.Format
+	to.Dashboard = set.Dashboard
+	if set.Format == "" || s.cfg.NotifyKeys == nil {
+		return set, to, nil
+	}
+	if to.URL, err = s.cfg.NotifyKeys.NotifyURL(m, set.URL); err != nil {
+		err = fmt.Errorf("cannot decrypt the URL: %w", err)
+	}
+	return set, to, err
+}
+
+// RunNotifier posts problems and sends heartbeats until ctx ends. own is the outbox on the disk of this node.
+func (s *Server) RunNotifier(ctx context.Context, own *notify.Outbox) error {
+	s.notifier.Cluster, s.notifier.Own, s.notifier.Log = notifierCluster{s}, own, s.log
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	sending.Go(func() { s.heartbeats.Run(ctx, heartbeatCluster{s}) })
+	return s.notifier.Run(ctx)
+}
+
+// notifierCluster implements notify.Cluster.
+type notifierCluster struct{ s *Server }
+
+func (f notifierCluster) Leader() (known bool, term uint64) {
+	if f.s.cfg.Cluster.Leads() {
+		return true, f.s.cfg.Cluster.Term()
+	}
+	leader, _ := f.s.cfg.Cluster.Leader()
+	return leader != "", 0
+}
+
+func (f notifierCluster) StandsIn() bool {
+	return f.s.hasReplica() && f.s.leaderOrFirstVoter() == f.s.cfg.Self.ID
+}
+
+// leaderOrFirstVoter returns the id of the leader. If there is no leader, it returns the lowest id among
+// the reachable voters.
+func (s *Server) leaderOrFirstVoter() string {
+	f, k := s.gatherFacts(), s.stateWithoutLeader(Asked{Stale: true})
+	for _, id := range sortedKeys(f.peers) {
+		if f.leader == "" && f.peers[id].Voter && (k == nil || k.Alive[id]) {
+			return id
+		}
+	}
+	return f.leader
+}
+
+func (f notifierCluster) Setting() notify.Setting {
+	set, to, err := f.s.notifyReceiver()
+	post := to.Post
+	if err != nil {
+		post = func(context.Context, []notify.Alert, time.Time) error { return err }
+	}
+	return notify.Setting{Version: set.URL.Version, Format: set.Format, Outbox: set.Outbox, Post: post}
+}
+
+func (f notifierCluster) Overview(ctx context.Context) view.Overview {
+	o := f.s.Overview(ctx, access.Rights{Role: access.View})
+	all := o.Problems
+	o.Problems = nil
+	for _, p := range all {
+		if p.Kind == view.NoQuorum { // it may be this node that is cut off
+			p.Node, p.Headline = f.s.cfg.Self.Name, p.Headline+" (as "+f.s.cfg.Self.Name+" sees it)"
+		}
+		o.Problems = append(o.Problems, p)
+	}
+	return o
+}
+
+func (f notifierCluster) Save(ctx context.Context, version uint64, outbox string) error {
+	_, err := f.s.cfg.Cluster.Submit(ctx, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Version: version, Outbox: outbox}})
+	return err
+}

@@ -1,0 +1,351 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/priority"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/status/revision"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+// ensureFresh ensures that a read sees everything acknowledged before it (P6), unless the client accepts
+// a stale answer.
+func (s *Server) ensureFresh(ctx context.Context, in Asked) error {
+	if in.Stale {
+		return nil
+	}
+	return s.cfg.Cluster.Verify(ctx)
+}
+
+// answerRead answers a read with the result of build, after making sure that the state is fresh enough.
+func answerRead[T any](ctx context.Context, s *Server, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
+	if err := s.ensureFresh(ctx, in); err != nil {
+		return nil, err
+	}
+	return answerFromState(s, in, build)
+}
+
+// answerLargeRead is like answerRead, for a read that covers all children. Such reads run one at a time,
+// so that the leader of a large cluster keeps a processor free, and nothing is computed for a client
+// that has given up.
+func answerLargeRead[T any](ctx context.Context, s *Server, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
+	if err := s.ensureFresh(ctx, in); err != nil {
+		return nil, err
+	}
+	done, err := s.capacity.listing.waitForTurn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	defer priority.RestSince(ctx, time.Now())
+	return answerFromState(s, in, build)
+}
+
+func answerFromState[T any](s *Server, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
+	var a answer[T]
+	var err error
+	a.Index = s.readStateFor(in, func(p *stateReader) { a.Body, err = build(p) })
+	if err != nil {
+		return nil, err
+	}
+	return &a, nil
+}
+
+func (s *Server) getStatus(ctx context.Context, in *Asked) (*answer[apitype.Status], error) {
+	return answerLargeRead(ctx, s, *in, func(p *stateReader) (apitype.Status, error) { return p.clusterStatus(), nil })
+}
+
+func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]apitype.NodeStatus], error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.NodeStatus, error) { return p.nodeStatuses(), nil })
+}
+
+func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]apitype.TreeStatus], error) {
+	return answerLargeRead(ctx, s, *in, func(p *stateReader) ([]apitype.TreeStatus, error) {
+		trees := p.treeStatuses()
+		for i := range trees {
+			trees[i].HasEncrypted = p.hasEncryptedValues(trees[i].Name)
+		}
+		return trees, nil
+	})
+}
+
+func (s *Server) getTree(ctx context.Context, in *treeNameInput) (*answer[apitype.TreeStatus], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.TreeStatus, error) {
+		t := p.v.Tree(in.Name)
+		if t == nil {
+			return apitype.TreeStatus{}, notFound("there is no tree %q", in.Name)
+		}
+		return p.treeStatus(t, true), nil
+	})
+}
+
+type rawAnswer struct {
+	Index       uint64 `header:"X-Selfware-Index"`
+	ContentType string `header:"Content-Type"`
+	ETag        string `header:"ETag" doc:"Identifies this version of the file, for If-Match"`
+	Body        []byte
+}
+
+func (s *Server) getSpec(ctx context.Context, in *treeNameInput) (*rawAnswer, error) {
+	old, index, err := s.readTreeSpec(ctx, in.Asked, in.Name)
+	switch {
+	case err != nil:
+		return nil, err
+	case old == nil:
+		return nil, notFound("there is no tree %q", in.Name)
+	}
+	shown := *old
+	if rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine()); err != nil || rights.Role < access.Admin || rights.Tree != "" {
+		shown = spec.HideRepositoryPasswords(shown)
+	}
+	return &rawAnswer{Index: index, ContentType: "application/yaml", ETag: `"` + fsm.Tag(*old) + `"`, Body: spec.Format(shown)}, nil
+}
+
+// readTreeSpec returns the specification of a tree; nil if there is no such tree. A specification
+// never changes, so it may be used after the View.
+func (s *Server) readTreeSpec(ctx context.Context, in Asked, name string) (old *tree.Spec, index uint64, err error) {
+	if err := s.ensureFresh(ctx, in); err != nil {
+		return nil, 0, err
+	}
+	s.machineFor(s.stateWithoutLeader(in)).View(func(v fsm.View) {
+		index = v.Index()
+		if t := v.Tree(name); t != nil {
+			sp := t.Spec()
+			old = &sp
+		}
+	})
+	return old, index, nil
+}
+
+type planInput struct {
+	Asked
+	File
+}
+
+func (s *Server) planTree(ctx context.Context, in *planInput) (*answer[apitype.Plan], error) {
+	next, err := parseTreeFile("tree.yaml", in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	p, index, err := s.computePlan(ctx, in.Asked, &next, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &answer[apitype.Plan]{index, p}, nil
+}
+
+// computePlan returns what applying a tree would change. others are the trees that are applied with it,
+// if any.
+func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, others map[string]*tree.Spec) (apitype.Plan, uint64, error) {
+	old, index, err := s.readTreeSpec(ctx, in, next.Name)
+	if err != nil {
+		return apitype.Plan{}, 0, err
+	}
+	valueNotes, err := s.hideValuesInPlan(ctx, next)
+	if err != nil {
+		return apitype.Plan{}, 0, err
+	}
+	formatNotes := s.settleEnvFormats(old, next)
+	changes := spec.Diff(old, next)
+	if changes == nil {
+		changes = []spec.Change{}
+	}
+	var notes []applynote.Note
+	refusal := s.predictRefusal(requestInfoOf(ctx).rights.Tree, next, others)
+	if refusal != "" {
+		notes = applynote.WithCode(applynote.Refusal, "an apply will be refused: "+strings.TrimPrefix(refusal, "refused: "))
+	}
+	notes = slices.Concat(
+		notes,
+		applynote.WithCode(applynote.Encrypted, valueNotes...),
+		applynote.WithCode(applynote.Defaults, serviceRuleNotes(old)...),
+		formatNotes,
+		applynote.WithCode(applynote.Change, spec.Reasons(changes)...),
+		applynote.WithCode(applynote.Scale, s.scaleNotes(next)...),
+		applynote.WithCode(applynote.Scale, s.namedPoolNotes(next)...),
+		applynote.WithCode(applynote.Labels, s.labelMismatchNotes(ctx, next.Name)...),
+		s.applyNotes(ctx, next, others),
+		exclusiveJobNotes(old, next, profileOrDefault(s.cfg.Self.Profile)),
+		applynote.WithCode(applynote.Schedule, scheduleNotes(next, changes, time.Now())...),
+		s.missingBackupNotes(*next),
+	)
+	tag := fsm.TagNone
+	if old != nil {
+		revision.SplitEncryptedEnv(changes, old, next)
+		tag = fsm.Tag(*old)
+	}
+	var lostPorts map[string][]string
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
+	return apitype.Plan{
+		Tree: next.Name, New: old == nil, Tag: tag, Changes: changes,
+		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts,
+	}, index, nil
+}
+
+// predictRefusal returns the error that applying the tree would get, or "". The caller has rights for onlyTree.
+func (s *Server) predictRefusal(onlyTree string, next *tree.Spec, others map[string]*tree.Spec) (refusal string) {
+	if err := checkFilesResolved(next); err != nil {
+		return "refused: " + err.Error()
+	}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		if err := cmp.Or(v.Refusal(next, others), decide.CheckPins(v, next)); err != nil {
+			refusal = namesFor(v, onlyTree).replaceIDs(hideCycle(onlyTree, err).Error())
+		}
+	})
+	if err := s.checkCertificatesOf(next); err != nil && refusal == "" {
+		return "refused: " + err.Error()
+	}
+	return refusal
+}
+
+// PathInput is the input of a read about one path.
+type PathInput struct {
+	Asked
+	Path string `query:"path" required:"true" maxLength:"8192" doc:"Path of a worker, a supervisor or a tree" example:"shop/web/api"`
+}
+
+func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[apitype.Why], error) {
+	reports := s.storeReports()
+	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Why, error) {
+		w, err := p.explainChildState(in.Path)
+		w.Mirrors = s.newVolumeLister(p, reports).listMirrorsOf(in.Path)
+		if err == nil && mayReadTreeFiles(ctx) {
+			w.Command, w.Dir = p.commandOf(in.Path)
+		}
+		return w, err
+	})
+	if err == nil {
+		s.markNotReady(ctx, a.Body.Ports)
+	}
+	return a, err
+}
+
+// commandOf returns the command and the folder that a worker runs with, or nothing for other paths.
+func (p *stateReader) commandOf(path string) (command []string, dir string) {
+	c, ok := p.v.Tree(tree.TreeName(path)).Find(path)
+	if !ok || !c.Worker() {
+		return nil, ""
+	}
+	return c.Spec().Program.Command(), c.Spec().Program.Dir
+}
+
+type epochInput struct {
+	Asked
+	Path string `path:"path" maxLength:"8192" doc:"Path of a worker, with its slashes as they are or as %2F" example:"shop/web/api"`
+}
+
+func (s *Server) getEpoch(ctx context.Context, in *epochInput) (*answer[apitype.Epoch], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Epoch, error) { return p.currentEpoch(in.Path) })
+}
+
+func (s *Server) getPeers(ctx context.Context, in *Asked) (*answer[[]apitype.Peer], error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Peer, error) {
+		list := []apitype.Peer{}
+		for _, id := range sortedKeys(p.peers) {
+			list = append(list, apitype.Peer{
+				ID: id, Name: p.names.nameOf(id), Address: p.peers[id].Address, Voter: p.peers[id].Voter, Leader: id == p.leader,
+				Behind: p.peers[id].entriesBehind(),
+			})
+		}
+		return list, nil
+	})
+}
+
+type healthAnswer struct {
+	Status int
+	Body   apitype.Health
+}
+
+func (s *Server) getHealth(context.Context, *struct{}) (*healthAnswer, error) {
+	leader, _ := s.cfg.Cluster.Leader()
+	h := &healthAnswer{Status: http.StatusOK}
+	h.Body = apitype.Health{
+		Status: "ok", Node: s.cfg.Self.Name, Leader: s.currentNodeNames().nameOf(leader), Leads: s.cfg.Cluster.Leads(), Index: s.replicaIndex(),
+	}
+	if leader == "" {
+		h.Status, h.Body.Status = http.StatusServiceUnavailable, "no_leader"
+	}
+	return h, nil
+}
+
+func (s *Server) getVersion(context.Context, *struct{}) (*answer[apitype.Version], error) {
+	return &answer[apitype.Version]{s.replicaIndex(), apitype.Version{Version: s.cfg.Version, Go: runtime.Version(), Schema: fsm.Schema, Level: fsm.MaxLevel}}, nil
+}
+
+// getHash encodes the whole state, so only one call runs at a time.
+func (s *Server) getHash(ctx context.Context, _ *struct{}) (*answer[apitype.Hash], error) {
+	done, err := s.capacity.hashing.waitForTurn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	defer priority.RestSince(ctx, time.Now())
+	index, sum, err := s.cfg.Cluster.Machine().Hash()
+	if err != nil {
+		return nil, err
+	}
+	return &answer[apitype.Hash]{index, apitype.Hash{Index: index, Hash: sum}}, nil
+}
+
+// LastKnown is the last state that a node knows to be committed.
+type LastKnown struct {
+	Machine *fsm.Machine
+	// AsOf is when the state was committed, as far as the node knows.
+	AsOf time.Time
+	// Alive has the ids of the nodes that gossip finds alive now.
+	Alive map[string]bool
+}
+
+// leaderlessState is a LastKnown together with the processes that the answering node runs.
+type leaderlessState struct {
+	LastKnown
+	self string
+	pids map[string]int // by path
+}
+
+// stateWithoutLeader returns the state that a stale read shows while no leader is known. In all other
+// cases it returns nil.
+func (s *Server) stateWithoutLeader(in Asked) *leaderlessState {
+	if leader, _ := s.cfg.Cluster.Leader(); !in.Stale || leader != "" || s.cfg.LastKnown == nil {
+		return nil
+	}
+	k := &leaderlessState{LastKnown: s.cfg.LastKnown(), self: s.cfg.Self.ID, pids: make(map[string]int)}
+	for _, p := range s.cfg.Live() {
+		k.pids[p.Name] = p.PID
+	}
+	return k
+}
+
+// machineFor returns the state machine to answer from: the last known state of a node without a leader,
+// or the node's replica if leaderless is nil.
+func (s *Server) machineFor(leaderless *leaderlessState) *fsm.Machine {
+	if leaderless != nil {
+		return leaderless.Machine
+	}
+	return s.cfg.Cluster.Machine()
+}
+
+// correctLocalChild updates the status of a child on the answering node from the processes that really
+// run. Without a leader, the node restarts some children by itself and stops others, so the last known
+// state may be wrong.
+func (k *leaderlessState) correctLocalChild(st *apitype.ChildStatus, c tree.Status) {
+	if k == nil || c.Node != k.self || c.PID == 0 {
+		return
+	}
+	st.PID = k.pids[c.Path]
+	if st.PID == 0 {
+		st.Status, st.Reason = string(tree.PhasePending), "it has exited, and only a leader can start it again"
+	}
+}

@@ -1,0 +1,424 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/metrics"
+)
+
+// This file decides who may do what. The node that answers a request decides, from the replicated state
+// at that moment. Each node that the request passes through has already checked it (admit.go).
+
+// authState is the part of Server that checks callers.
+type authState struct {
+	recency    replicaRecency
+	failures   failureLimiter
+	usedGrants chan string // names of grants whose use is still to be recorded
+}
+
+// requestInfo is what a handler knows about its request besides the input.
+type requestInfo struct {
+	// here is true if this node must answer from its own data (headerHere).
+	here   bool
+	rights access.Rights
+	body   io.Reader // see bulkBodyOf
+}
+
+type requestInfoKey struct{}
+
+func requestInfoOf(ctx context.Context) requestInfo {
+	v, _ := ctx.Value(requestInfoKey{}).(requestInfo)
+	return v
+}
+
+// authorizeRequest returns the rights of a request's caller, and a refusal if they are not enough for
+// the route.
+func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Rights, *apitype.Problem) {
+	if need.role == access.None {
+		return access.Rights{}, nil
+	}
+	rights, err := s.callerRights(r, need.kind)
+	return rights, s.checkRights(r, need, rights, err)
+}
+
+// checkRights returns the refusal for a caller whose rights are not enough for a route, or could not be
+// determined (err). It returns nil if the caller may use the route.
+func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Rights, err error) *apitype.Problem {
+	wrongCredential := errors.Is(err, access.ErrUnknown) || errors.Is(err, access.ErrClear)
+	switch {
+	case wrongCredential && !s.cfg.Worker: // a worker node does not pass on credentials that come in clear
+		return s.refuseCredential(r.Context(), rights, err)
+	case err != nil && !wrongCredential:
+		return s.toProblem(err)
+	case rights.Role >= need.role:
+		return nil
+	case rights.Role == access.None && (s.cfg.Worker || r.Header.Get("Via") == viaWorker):
+		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized,
+			"this is a worker node, where nobody has rights without a login, not even root: ask another node, or run `selfware-node access add NAME` there")
+	case rights.Role == access.None:
+		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized, loginRequiredText)
+	}
+	return s.refuseRole(r.Context(), rights, need)
+}
+
+const loginRequiredText = "this cluster requires a login: run `selfware-node access add NAME` as root on a node, then run the `selfware-node login` command that it prints here; " +
+	"a script sends a credential (`access add NAME --print`) in the Authorization header"
+
+// callerRights returns the rights of a request's caller, from the source that suits the kind of request.
+func (s *Server) callerRights(r *http.Request, k requestKind) (rights access.Rights, err error) {
+	if given := r.Header.Get(headerHere); given != "" { // the leader has decided
+		return parseRightsHeader(given), nil
+	}
+	if k == tunnel {
+		k = local
+	}
+	switch {
+	case k == local && !s.hasReplica():
+		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
+			return access.Of(nil, c, 0)
+		}
+		return s.rightsFromLeader(r.Context())
+	case k == local || acceptsStale(r, k):
+		return s.rightsFromReplica(r.Context())
+	case s.cfg.Cluster.Leads():
+		return s.rightsFromState(r.Context(), s.cfg.Cluster.Machine())
+	}
+	return rights, cluster.ErrNotLeader
+}
+
+// parseRightsHeader decodes the rights that the leader has attached to a request that it redirects to
+// another node.
+func parseRightsHeader(header string) (rights access.Rights) {
+	if json.Unmarshal([]byte(header), &rights) != nil {
+		rights.Role = access.Admin // a node asks on its own behalf
+	}
+	return rights
+}
+
+// rightsFromState returns the rights that a state gives to a caller. On the leader it also queues the
+// use of the grant for recording.
+func (s *Server) rightsFromState(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
+	rights, noteUse, err := s.lookUpRights(ctx, m)
+	if noteUse && s.cfg.Cluster.Leads() {
+		select {
+		case s.auth.usedGrants <- rights.Name:
+		default: // the next request tries again
+		}
+	}
+	return rights, err
+}
+
+// lookUpRights returns the rights that a state gives to a caller, and whether the use of its grant
+// should be recorded now.
+func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights access.Rights, noteUse bool, err error) {
+	var a fsm.Access
+	var now time.Duration
+	m.View(func(v fsm.View) { a, now = *v.Access(), v.Clock() })
+	now = max(now, s.cfg.Now())
+	rights, err = access.Of(a.Grants, callerOf(ctx), now)
+	return rights, rights.Granted && shouldRecordGrantUse(a.Grants, rights.Name, now), err
+}
+
+// grantUseInterval is how often the use of a grant is recorded.
+const grantUseInterval = 24 * time.Hour
+
+func shouldRecordGrantUse(grants []access.Grant, name string, now time.Duration) bool {
+	return slices.ContainsFunc(grants, func(g access.Grant) bool { return g.Name == name && (g.Unused || now-g.Used >= grantUseInterval) })
+}
+
+// recordGrantUses writes the use of grants to the log, until the server stops.
+func (s *Server) recordGrantUses() {
+	for {
+		select {
+		case name := <-s.auth.usedGrants:
+			var grants []access.Grant
+			s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+			if !shouldRecordGrantUse(grants, name, s.lastKnownClusterTime()) {
+				continue
+			}
+			cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: []string{name}}}
+			if _, err := s.cfg.Cluster.Submit(s.stopping, cmd); err != nil {
+				s.log.Debug("cannot note the use of a grant", "name", name, "why", err)
+			}
+		case <-s.stopping.Done():
+			return
+		}
+	}
+}
+
+// refuseCredential returns the answer to an invalid credential.
+func (s *Server) refuseCredential(ctx context.Context, rights access.Rights, why error) *apitype.Problem {
+	if p := s.countWrongCredential(callerOf(ctx), rights, why); p != nil {
+		return p
+	}
+	if errors.Is(why, access.ErrClear) {
+		return s.refuseClearCredential(ctx)
+	}
+	return s.refuseExpiredCredential(ctx)
+}
+
+// countWrongCredential logs an invalid credential. For an address that sends too many, it returns status 429 instead.
+func (s *Server) countWrongCredential(c access.Caller, rights access.Rights, why error) *apitype.Problem {
+	if !s.auth.failures.allowFailure(c.Address, time.Now()) {
+		metrics.LimitCredentials.Reached()
+		return newProblem(http.StatusTooManyRequests, apitype.CodeBusy, "too many credentials from this address were wrong: wait a second")
+	}
+	s.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)
+	return nil
+}
+
+// rightsRecheckInterval is how often the rights of a stream's caller are looked up again.
+const rightsRecheckInterval = 400 * time.Millisecond
+
+// cancelOnRightsChange returns a context for a stream. It ends when the rights of the caller change, or
+// when the rights of a remote caller can no longer be confirmed.
+func (s *Server) cancelOnRightsChange(ctx context.Context, had access.Rights) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		defer cancel()
+		look := time.NewTicker(rightsRecheckInterval)
+		defer look.Stop()
+		for confirmed := time.Now(); ; {
+			select {
+			case <-look.C:
+			case <-ctx.Done():
+				return
+			}
+			has, err := s.recheckRights(ctx, confirmed.Add(trustWithoutLeader))
+			switch {
+			case err == nil && has == had:
+				confirmed = time.Now()
+			case err == nil, errors.Is(err, access.ErrUnknown):
+				return
+			case isRemote(callerOf(ctx)) && (s.hasReplica() || time.Since(confirmed) >= trustWithoutLeader):
+				return // a voter has already applied trustWithoutLeader to its replica
+			}
+		}
+	})
+	return ctx, func() { cancel(); watch.Wait() }
+}
+
+// recheckRights returns the present rights of a stream's caller. A voter that gets no answer from the leader
+// uses its replica. A query about a remote caller ends at the deadline.
+func (s *Server) recheckRights(ctx context.Context, deadline time.Time) (access.Rights, error) {
+	query := ctx
+	if isRemote(callerOf(ctx)) {
+		var cancel context.CancelFunc
+		query, cancel = context.WithDeadline(ctx, deadline)
+		defer cancel()
+	}
+	rights, err := s.rightsFromLeader(query)
+	if err == nil || errors.Is(err, access.ErrUnknown) || !s.hasReplica() {
+		return rights, err
+	}
+	return s.rightsFromReplica(ctx)
+}
+
+// rightsFromLeader returns the rights that the leader gives to the caller of ctx.
+func (s *Server) rightsFromLeader(ctx context.Context) (access.Rights, error) {
+	if s.cfg.Cluster.Leads() {
+		return s.rightsFromState(ctx, s.cfg.Cluster.Machine())
+	}
+	rights, _, err := s.askLeaderForRights(ctx)
+	switch c := callerOf(ctx); {
+	case err != nil, rights.Granted:
+		return rights, err
+	case c.Credential == nil:
+		own, _ := access.Of(nil, c, 0)
+		rights.Role = min(rights.Role, own.Role) // a leader of version 0.8 may admit everybody
+		return rights, nil
+	case c.Clear:
+		return access.Rights{}, access.ErrClear
+	}
+	return access.Rights{}, access.ErrUnknown
+}
+
+var errLeaderBusy = fmt.Errorf("cannot ask the leader for your rights: %w", cluster.ErrBusy)
+
+// askLeaderForRights asks the leader for the rights of the caller of ctx. It also returns the leader's log index.
+func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, index uint64, err error) {
+	rights, header, err := s.fetchLoginFromLeader(ctx)
+	if err != nil {
+		return rights, 0, err
+	}
+	index, err = strconv.ParseUint(header.Get(apitype.HeaderIndex), 10, 64)
+	return rights, index, err
+}
+
+// fetchLoginFromLeader returns the leader's answer to GET /v1/login, for the caller of ctx.
+func (s *Server) fetchLoginFromLeader(ctx context.Context) (rights access.Rights, header http.Header, err error) {
+	id, addr := s.cfg.Cluster.Leader()
+	if id == "" || id == s.cfg.Self.ID {
+		return rights, nil, cluster.ErrNotLeader
+	}
+	s.otherNodes.addrs.Store(id, addr)
+	var watch sync.WaitGroup
+	defer watch.Wait()
+	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
+	defer cancel()
+	watch.Go(func() { s.watchLeader(ctx, func(error) { cancel() }, id, nil, false) })
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "/v1/login", nil)
+	if err != nil {
+		return rights, nil, err
+	}
+	r, err = (&bufferedRequest{r: r}).copyForNode(ctx, s.cfg.Self.ID, id)
+	if err != nil {
+		return rights, nil, err
+	}
+	res, err := s.otherNodes.transport.RoundTrip(r)
+	if err != nil {
+		return rights, nil, s.unreachableProblem(id, err)
+	}
+	defer res.Body.Close()
+	if res.Header.Get(apitype.HeaderCode) == apitype.CodeBusy {
+		return rights, nil, errLeaderBusy
+	}
+	if res.Header.Get(apitype.HeaderIndex) == "" || res.StatusCode != http.StatusOK {
+		return rights, nil, s.unreachableProblem(id, fmt.Errorf("it answers %s", res.Status))
+	}
+	err = json.NewDecoder(res.Body).Decode(&rights)
+	return rights, res.Header, err
+}
+
+// The code below decides whether a voter's replica is recent enough to authorize remote callers. A voter
+// that is cut off, or has restarted with old state, does not know which grants were removed in the
+// meantime.
+
+const (
+	// trustWithoutLeader is how long a node accepts remote callers without a leader. It is longer than an
+	// ordinary election in any profile.
+	trustWithoutLeader = 7 * time.Second
+	// compareAfter is the age of the last confirmation at which the replica is compared with the leader's
+	// again. Comparisons begin at least comparePause apart, and take at most compareTimeout.
+	compareAfter   = 3 * time.Second
+	comparePause   = 250 * time.Millisecond
+	compareTimeout = 2 * time.Second
+)
+
+// replicaRecency records when the replica was last known to be up to date with the leader.
+type replicaRecency struct {
+	started   time.Time
+	comparing chan struct{} // held during a comparison
+	compared  time.Time     // when the last comparison ended; guarded by comparing
+
+	mu        sync.Mutex
+	confirmed time.Time
+	behind    bool // the replica did not catch up during the last comparison
+}
+
+func (r *replicaRecency) markUpToDate(at time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.confirmed, r.behind = at, false
+}
+
+func (r *replicaRecency) markBehind() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.behind = true
+}
+
+func (r *replicaRecency) ageAndBehind() (age time.Duration, behind bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Since(r.confirmed), r.behind
+}
+
+// isRemote reports whether a caller is anything but a known account on the node's machine.
+func isRemote(c access.Caller) bool {
+	return c.Credential != nil || c.Passed || !c.Root && c.Account == ""
+}
+
+// rightsFromReplica returns the rights that this node's replica gives to a caller. Remote callers get none
+// from a replica that may be out of date.
+func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
+	var isReplaying bool // a node with keys has been in a closed cluster, so its replica still lacks the grants
+	judge := func() (access.Rights, error) {
+		m := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
+		m.View(func(v fsm.View) { isReplaying = !v.Access().Closed && s.cfg.HasKeys() })
+		return s.rightsFromState(ctx, m)
+	}
+	rights, err := judge()
+	c := callerOf(ctx)
+	switch {
+	case isLocalRoot(c), !isReplaying && !(rights.Granted && isRemote(c)):
+		return rights, err
+	case s.replicaIsRecent(ctx):
+		return judge() // the replica may have caught up meanwhile
+	case !isRemote(c):
+		return access.Of(nil, c, 0)
+	}
+	return access.Rights{}, newProblem(http.StatusServiceUnavailable, apitype.CodeNoLeader, fmt.Sprintf(
+		"node %s has not been up to date with a leader in the last %v, so it cannot tell whether your access is still valid; "+
+			"ask another node, or run the command as root on this node's machine", s.cfg.Self.Name, trustWithoutLeader))
+}
+
+// replicaIsRecent reports whether the replica was up to date within trustWithoutLeader.
+func (s *Server) replicaIsRecent(ctx context.Context) bool {
+	if s.cfg.Cluster.Leads() {
+		s.auth.recency.markUpToDate(time.Now())
+		return true
+	}
+	age, behind := s.auth.recency.ageAndBehind()
+	if age > compareAfter {
+		s.compareWithLeader(ctx)
+		age, behind = s.auth.recency.ageAndBehind()
+	}
+	switch {
+	case age < trustWithoutLeader:
+		return true
+	case behind, time.Since(s.auth.recency.started) < trustWithoutLeader:
+		return false
+	}
+	// Comparisons are only made on demand, so there may have been none before an election began.
+	_, sinceLeader := s.cfg.Ages()
+	return sinceLeader > 0 && sinceLeader < trustWithoutLeader
+}
+
+// compareWithLeader asks the leader for its log index, waits until the replica has reached it, and records
+// the result. Callers that arrive during a comparison share its result.
+func (s *Server) compareWithLeader(ctx context.Context) {
+	if leader, _ := s.cfg.Cluster.Leader(); leader == "" {
+		return
+	}
+	release, err := acquireSlot(ctx, s.auth.recency.comparing)
+	if err != nil {
+		return
+	}
+	defer release()
+	if time.Since(s.auth.recency.compared) < comparePause {
+		return
+	}
+	defer func() { s.auth.recency.compared = time.Now() }()
+	ctx, cancel := context.WithTimeout(s.stopping, compareTimeout)
+	defer cancel()
+	asked := time.Now()
+	asNode := context.WithValue(ctx, callerKey{}, func() access.Caller { return access.Caller{Root: true} })
+	_, index, err := s.askLeaderForRights(asNode)
+	if err != nil {
+		return
+	}
+	for changed := s.cfg.Cluster.Watch(); s.replicaIndex() < index; changed = s.cfg.Cluster.Watch() {
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			s.auth.recency.markBehind()
+			return
+		}
+	}
+	s.auth.recency.markUpToDate(asked)
+}

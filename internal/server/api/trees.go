@@ -1,0 +1,237 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+type changesInput struct {
+	Written
+	Body apitype.Changes
+}
+
+func (s *Server) addMultiTreeRoutes() {
+	addRoute(s, write, access.Admin, newOperation("POST", "change-trees", "/v1/trees", "trees", "Create, change and delete several trees in one atomic step"), s.changeTrees)
+	addRoute(s, read, access.Operate, newOperation("POST", "plan-trees", "/v1/plans", "trees", "Show what applying several tree files at once would change"), s.planTrees)
+}
+
+func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[apitype.Done], error) {
+	if len(in.Body.Apply)+len(in.Body.Delete) == 0 {
+		return nil, badRequest("there is no tree to change: give apply, delete or both")
+	}
+	if len(in.Body.Apply) == 0 && in.Body.Message != "" {
+		return nil, badRequest("a message is stored with a new revision, but there is no file to apply")
+	}
+	trees, err := parseTreeFiles(in.Body.Apply)
+	if err != nil {
+		return nil, err
+	}
+	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
+	notes := make([][]applynote.Note, len(trees))
+	for i := range trees {
+		if err := s.checkUnmarkedFile(in.Written, in.Body.Apply[i], &trees[i]); err != nil {
+			return nil, err
+		}
+		if err := s.checkPins(decide.CheckPins, &trees[i]); err != nil {
+			return nil, err
+		}
+		encrypted, err := s.encryptValuesToApply(ctx, &trees[i])
+		if err != nil {
+			return nil, err
+		}
+		formatNotes, err := s.settleEnvFormatsToApply(ctx, &trees[i])
+		if err != nil {
+			return nil, err
+		}
+		cmd.Encrypted = append(cmd.Encrypted, encrypted...)
+		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeApplyTree, Tree: &trees[i]})
+		notes[i] = append(formatNotes, s.applyNotes(ctx, &trees[i], indexByName(trees))...)
+	}
+	for _, name := range in.Body.Delete {
+		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeDeleteTree, Name: name})
+	}
+	if len(trees) == 0 {
+		return s.submitWithNote(ctx, in.Written, cmd, describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
+	}
+	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+		var sentences []string
+		for i := range trees {
+			text, _ := s.describeApplied(trees[i].Name, in.Body.Message, r)
+			sentences = append(sentences, applynote.AppendToMessage(text, notes[i]))
+		}
+		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
+	})
+	if err != nil {
+		return nil, err
+	}
+	s.completeNotes(&done.Body, slices.Concat(notes...), trees...)
+	return done, nil
+}
+
+// checkPins refuses a tree file that pins a child to nodes on which it would not start.
+func (s *Server) checkPins(check func(fsm.View, *tree.Spec) error, next *tree.Spec) (err error) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = check(v, next) })
+	return err
+}
+
+// describeDeleted says that the trees are being deleted, or returns "" if there are none.
+func describeDeleted(names []string) string {
+	switch len(names) {
+	case 0:
+		return ""
+	case 1:
+		return "tree " + names[0] + " is being deleted"
+	}
+	return "trees " + strings.Join(names, ", ") + " are being deleted"
+}
+
+// parseTreeFile parses a file of a request. It does not build a tree that is too large for the log.
+func parseTreeFile(name string, data []byte) (tree.Spec, error) {
+	parsed, err := spec.ParseRequest(name, data)
+	if errors.Is(err, spec.ErrTooLarge) {
+		metrics.LimitEntry.Reached()
+	}
+	return parsed, err
+}
+
+// parseTreeFiles parses the files of one request. An error says which file has the mistake.
+func parseTreeFiles(files []string) ([]tree.Spec, error) {
+	trees := make([]tree.Spec, len(files))
+	for i, file := range files {
+		var err error
+		if trees[i], err = parseTreeFile(fmt.Sprintf("apply[%d]", i), []byte(file)); err != nil {
+			return nil, err
+		}
+	}
+	return trees, nil
+}
+
+func indexByName(trees []tree.Spec) map[string]*tree.Spec {
+	named := make(map[string]*tree.Spec, len(trees))
+	for i := range trees {
+		named[trees[i].Name] = &trees[i]
+	}
+	return named
+}
+
+type plansInput struct {
+	Asked
+	Body apitype.Changes
+}
+
+func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]apitype.Plan], error) {
+	if len(in.Body.Delete) > 0 {
+		return nil, badRequest("a plan is for files to apply, not for trees to delete")
+	}
+	trees, err := parseTreeFiles(in.Body.Apply)
+	if err != nil {
+		return nil, err
+	}
+	all := &answer[[]apitype.Plan]{Body: []apitype.Plan{}}
+	for i := range trees {
+		p, index, err := s.computePlan(ctx, in.Asked, &trees[i], indexByName(trees))
+		if err != nil {
+			return nil, err
+		}
+		all.Index, all.Body = index, append(all.Body, p)
+	}
+	return all, nil
+}
+
+func (p *stateReader) awaitedPaths(tree string) []apitype.Awaited {
+	var all []apitype.Awaited
+	for _, a := range p.v.Awaits(tree) {
+		a.Why = p.names.replaceIDs(a.Why)
+		all = append(all, apitype.Awaited(a))
+	}
+	return all
+}
+
+// describeAfterWait says what a child waits for because of its tree's "after" list, or returns "". A
+// child that was already ordered to start does not wait.
+func (p *stateReader) describeAfterWait(c tree.Status) string {
+	switch c.Phase {
+	case tree.PhasePending, tree.PhaseBackoff, tree.PhaseStarting:
+	default:
+		return ""
+	}
+	t := p.v.Tree(tree.TreeName(c.Path))
+	if _, _, ordered := t.Order(c.Path); ordered || len(t.WaitsFor()) == 0 {
+		return ""
+	}
+	return "waits for " + strings.Join(t.WaitsFor(), ", ")
+}
+
+// missingAfterNotes returns a note for each path in an "after" list that does not exist, and will not
+// exist once the other trees are applied.
+func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec) []string {
+	var notes []string
+	for _, path := range after {
+		name := tree.TreeName(path)
+		why, absent := "there is no tree "+name+" yet", true
+		if t := v.Tree(name); t != nil {
+			why, absent = t.NotUp(path)
+		}
+		if other := others[name]; other != nil && absent {
+			if t, err := supervisor.NewTree(*other); err == nil {
+				why, absent = t.NotUp(path)
+			}
+		}
+		if absent {
+			notes = append(notes, "it will wait for "+path+": "+why)
+		}
+	}
+	return notes
+}
+
+// applyNotes describes the effects of the "after" list, the ports and the volumes in a file that has not been
+// applied yet. others are the trees that are applied with it, or nil if it is applied alone.
+func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, others map[string]*tree.Spec) (notes []applynote.Note) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		notes = slices.Concat(
+			applynote.WithCode(applynote.After, missingAfterNotes(v, next.After, others)...),
+			applynote.WithCode(applynote.Ports, s.portNotes(v, next, others)...),
+			applynote.WithCode(applynote.Ports, closedListenNotes(v, next)...),
+			restrictionNotes(v, next),
+			applynote.WithCode(applynote.Volumes, volumeNotes(v, next)...),
+			endedBackupNotes(v, next),
+			applynote.WithCode(applynote.KeptRun, keptRunNotes(v, next)...),
+			applynote.WithCode(applynote.Hosts, s.urlNotes(v, next, requestInfoOf(ctx).rights)...),
+			s.pauseNotes(v, next),
+		)
+	})
+	return notes
+}
+
+// labelMismatchNotes names the children of a tree that still have to move because their node no longer
+// has the labels that they need.
+func (s *Server) labelMismatchNotes(ctx context.Context, name string) (notes []string) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		names := namesFor(v, requestInfoOf(ctx).rights.Tree)
+		for _, u := range decide.ListUnfit(v) {
+			if tree.TreeName(u.Path) != name {
+				continue
+			}
+			note := u.Path + " is to leave " + names.nameOf(u.Node) + ": " + names.replaceIDs(u.Why)
+			if u.Stays != "" {
+				note += "; it stays for now: " + names.replaceIDs(u.Stays)
+			}
+			notes = append(notes, note)
+		}
+	})
+	return notes
+}

@@ -1,0 +1,53 @@
+package api_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/spec"
+)
+
+func TestTokenCannotChangeCertificateOfSharedHost(t *testing.T) {
+	for _, host := range []string{"shop.test", "*.shop.test"} {
+		w := closedWorld(t, 1, func(c *api.Config) {
+			c.SetSecrets = func(context.Context, fsm.Command, map[string][]byte) (fsm.Result, error) { return fsm.Result{}, nil }
+		})
+		ask := w.grantShop(access.Admin)
+		apply := func(file string) {
+			w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: new(must(spec.Parse("", []byte(file)))(t))})
+		}
+		shop := func(keys string) string {
+			return fmt.Sprintf("{name: shop, update: none, children: [{id: a, run: ./a, user: shop, ports: {p: {at: 8080, url: 'https://%s'%s}}}]}", host, keys)
+		}
+		expect := func(want int, method, path, body string) {
+			t.Helper()
+			if code, answer := ask(method, path, body); code != want || code == 403 && !strings.Contains(answer, "which another tree uses too") {
+				t.Errorf("%s %s %s: %d %s", method, path, body, code, answer)
+			}
+		}
+		for _, name := range []string{"shop/tls", "shop/next"} {
+			w.must(fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: name, Data: []byte("pair")}})
+		}
+		apply(shop(", certificate: shop/tls"))
+		expect(200, "PUT", "/v1/trees/shop", shop(""))
+		apply(fmt.Sprintf("{name: blog, children: [{id: a, run: ./a, ports: {p: {at: 8081, url: 'https://%s/blog'}}}]}", host))
+		expect(403, "PUT", "/v1/trees/shop", shop(", certificate: shop/tls"))
+		apply(shop(", certificate: shop/tls"))
+		expect(403, "POST", "/v1/rollout/revert", `{"path": "shop", "version": 3}`)
+		expect(403, "POST", "/v1/rollout/revert", `{"path": "shop"}`)
+		expect(403, "PUT", "/v1/trees/shop", shop(", certificate: shop/next"))
+		expect(403, "PUT", "/v1/trees/shop", shop(""))
+		expect(403, "PUT", "/v1/trees/shop", "{name: shop, children: [{id: a, run: ./a, user: shop}]}")
+		expect(403, "PUT", "/v1/secrets/shop/tls", "other")
+		expect(403, "POST", "/v1/secrets", `{"values": {"shop/tls": "AAAA"}}`)
+		expect(403, "DELETE", "/v1/trees/shop", "")
+		expect(403, "POST", "/v1/trees", `{"delete": ["shop"]}`)
+		expect(200, "POST", "/v1/secrets", `{"values": {"shop/next": "AAAA"}}`)
+		expect(200, "PUT", "/v1/trees/shop", shop(", certificate: shop/tls, http2: true"))
+	}
+}

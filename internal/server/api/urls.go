@@ -1,0 +1,90 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/model/audit"
+	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/status/sitestatus"
+)
+
+// This file lists the cluster's URLs, and has the other routes about them.
+
+const urlHealthPath = "/v1/urls/health"
+
+type renewInput struct {
+	Written
+	Host string `path:"host" maxLength:"253" doc:"A host name of a URL" example:"shop.example.com"`
+}
+
+func (s *Server) addURLRoutes() {
+	addRoute(s, read, access.View, newGetOperation("urls", "/v1/urls", "ports", "List all URLs, with their certificates and the requests of the last minute"), s.getURLs)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-url-settings", urlSettingsPath, "ports", "Replace the settings for all URLs"), s.setURLSettings)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "renew-certificate", "/v1/certificates/{host}/renew", "ports", "Order a new certificate for a host now"), s.renewCertificate)
+	addRoute(s, read, access.View, newGetOperation("traffic", "/v1/traffic", "monitoring", "Count the requests for each URL, with their errors and latencies"), s.getTraffic)
+	addRoute(s, read, access.Operate, newGetOperation("requests", "/v1/requests", "children", "Get the last requests for the URLs of a child or a tree, from all nodes"), s.getRequests)
+	health := newGetOperation("urls-health", urlHealthPath, "ports", "Check whether this node should get requests for URLs: 200 or 503, without a body")
+	health.Description, health.DefaultStatus = "For load balancers. It needs no leader, and does not depend on any child.", http.StatusOK
+	addRoute(s, local, access.None, health, s.getURLHealth)
+}
+
+func (s *Server) getURLHealth(ctx context.Context, _ *struct{}) (*bareStatus, error) {
+	if s.cfg.Relay != nil {
+		usage, _ := s.cfg.Relay.Ask(ctx, relay.Request{Sites: &site.Query{Health: true}}) // after an error there is no report
+		if report := usage[""].Sites; report != nil && !report.Unhealthy {
+			return &bareStatus{http.StatusOK}, nil
+		}
+	}
+	return &bareStatus{http.StatusServiceUnavailable}, nil
+}
+
+func (s *Server) getURLs(ctx context.Context, in *Asked) (*answer[apitype.URLs], error) {
+	traffic := s.sumTraffic(ctx, site.Query{Tree: in.tree})
+	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.URLs, error) {
+		stored := p.v.Sites()
+		out := apitype.URLs{Settings: stored.Settings, PrivateCA: stored.CA.Public, URLs: []apitype.URL{}}
+		for _, st := range sitestatus.List(p.v, in.tree, traffic) {
+			out.URLs = append(out.URLs, describeURL(&st))
+		}
+		return out, nil
+	})
+}
+
+func describeURL(st *sitestatus.Status) apitype.URL {
+	recent := &st.Traffic.Recent
+	out := apitype.URL{
+		URL: st.String(), Link: st.Link, Path: st.Child(), Port: strings.TrimPrefix(st.Address, st.Child()+":"), RedirectTo: st.RedirectTo,
+		Down: st.IsDown, Requests: recent.Requests, Errors: recent.Errors, P95: recent.Latencies.Quantile(0.95),
+	}
+	if c := st.Certificate; c != nil {
+		out.Certificate = &apitype.Certificate{Secret: c.Secret, Issuer: c.Issuer, Expires: c.NotAfter, RenewAt: c.RenewAt, Error: c.Error, NextAttempt: c.NextAttemptAt}
+	}
+	return out
+}
+
+func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[apitype.Done], error) {
+	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+		return nil, err
+	}
+	host, _ := site.HostOfRequest(in.Host)
+	var name string
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { name = site.CertificateNames(v.Routes())[host] })
+	switch {
+	case name == "":
+		return nil, notFound("no url with HTTPS has the host %q; `selfware-node urls` lists them", in.Host)
+	case site.IsSecret(name):
+		return nil, badRequest("the cluster cannot renew the certificate of %s, because it is your own; store a new one with `selfware-node secret set %s`", host, name)
+	}
+	cmd := fsm.Command{Type: fsm.TypeSites, Sites: &fsm.SitesChange{Renew: host}}
+	done, err := s.submitCommand(ctx, in.Written, cmd, "a new certificate for "+host+" is being ordered; `selfware-node urls` shows the result")
+	if err == nil {
+		s.recordAction(ctx, in.Written, audit.Renew, host)
+	}
+	return done, err
+}

@@ -1,9 +1,0 @@
-package host
-
-import "github.com/selfware/selfware/internal/shipping/volume"
-
-// SaveSockets implements claim.SocketStore.
-func (h *Host) SaveSockets(path string) error { return volume.SaveSockets(path) }
-
-// RestoreSockets implements claim.SocketStore.
-func (h *Host) RestoreSockets(path string) error { return volume.RestoreSockets(path) }

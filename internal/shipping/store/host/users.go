@@ -1,9 +1,0 @@
-package host
-
-import (
-	"github.com/selfware/selfware/internal/shipping/store/claim"
-	"github.com/selfware/selfware/internal/shipping/volume"
-)
-
-// RecordUser implements claim.UserRecorder.
-func (h *Host) RecordUser(v claim.Volume, uid int) error { return volume.RecordUser(v.Path, uid) }
