@@ -16,7 +16,7 @@ import (
 //
 // A run of a child is called a life in this code; epochs number the runs. The keeper is the
 // process that forks the children and outlives the agent. (If the node is embedded in a
-// program, package function/table does the keeper's part for functions.)
+// program, package internal/agent/table does the keeper's part for functions.)
 //
 // An agent sends a renewal at t0 of its own clock. The leader receives it at r, then verifies that
 // it still leads, and only then answers with t0. The agent gives the deadline t0+F to the keeper,

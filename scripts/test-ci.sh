@@ -86,10 +86,10 @@ has_docker() { timeout 10 docker info >/dev/null 2>&1; }
 build_images() { timeout 10m scripts/build-base-images.sh --make && is_test_all && timeout 10m docker build -q .; }
 
 # The packages with processes have two halves. The first has most of the long tests, so these can run beside the second half.
-first_half='^\./(cmd|runner|keeper|cluster)(/|$)'
+first_half='^\./(internal/cli|internal/process|cluster)(/|$)'
 
 # list_half [-v] lists the packages of the first half, or with -v those of the second.
-list_half() { packages_with_locks | grep -E "$real_time" | grep "$@" -E "$first_half"; }
+list_half() { packages_with_locks | grep -P "$real_time" | grep "$@" -E "$first_half"; }
 
 # first_long_group runs once, in the first lane that has time for it after the race detector has listed its tests.
 first_long_group() {

@@ -18,7 +18,7 @@ rm -rf "$logs"
 export SELFWARE_TEST_EVERYDAY=1
 
 # The packages that make the decisions. They compile and run in seconds.
-core='^\./(tree|spec|placement|schedule|view|access)(/|$)'
+core='^\./(tree|spec|placement|internal/model/schedule|view|access)(/|$)'
 
 # computing_test ARGUMENTS... is for packages that only compute. With one thread, they waste no time on waking another. The
 # properties of package supervisor try 300 cases only in "make test-all".
@@ -28,13 +28,13 @@ computing_test() {
 
 computing_groups() {
 	lower_priority
-	group 'other packages' computing_test $(grep -v -E "$real_time|$core" <<<"$whole")
-	is_test_all || group 'other packages, short tests' computing_test -short $(grep -v -E "$real_time" <<<"$short")
+	group 'other packages' computing_test $(grep -v -P "$real_time|$core" <<<"$whole")
+	is_test_all || group 'other packages, short tests' computing_test -short $(grep -v -P "$real_time" <<<"$short")
 }
 
 process_groups() {
 	is_test_all || group 'data of the last release' real_test -run "$everyday_compat" ./internal/test/compat
-	group 'packages with processes' real_time_packages $(grep -E "$real_time" <<<"$whole")
+	group 'packages with processes' real_time_packages $(grep -P "$real_time" <<<"$whole")
 }
 
 all_groups() {
@@ -47,7 +47,7 @@ all_groups() {
 	computing_groups &
 	process_groups &
 	group 'real nodes' real_test -parallel 4 -run "$everyday_e2e" ./internal/test/e2e &
-	is_test_all || group 'packages with processes, short tests' real_time_packages -short $(grep -E "$real_time" <<<"$short")
+	is_test_all || group 'packages with processes, short tests' real_time_packages -short $(grep -P "$real_time" <<<"$short")
 	wait
 }
 

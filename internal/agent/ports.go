@@ -12,7 +12,7 @@ import (
 )
 
 // Ports gives the children of this node their ports, and lets them reach the ports of other children.
-// Package relay/control implements it. Its methods do not block.
+// Package control implements it. Its methods do not block.
 type Ports interface {
 	// Learn receives each message from the leader. Tell returns what the leader does not know yet, or
 	// nil. If hello is true, the session is new and the leader knows nothing.

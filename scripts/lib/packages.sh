@@ -7,8 +7,8 @@ export GOGC=400 GOMEMLIMIT=1GiB
 # No test needs debug information, and linking is much quicker without it.
 export GOFLAGS="-ldflags=-w $GOFLAGS"
 
-# Packages whose tests start processes or depend on real time.
-real_time='^\./(runner|keeper|node|relay|bench|cmd/selfware-node|examples|cluster/raftnet|cluster/raftstore|api)(/|$)'
+# Packages whose tests start processes or depend on real time, as a pattern for grep -P.
+real_time='^\./(internal/(process|relay|server|cli(?!/simulate))|api|node|examples|cluster/raftnet|cluster/raftstore)(/|$)'
 
 # product_packages lists the packages that have tests, without the test tools.
 product_packages() {
@@ -48,7 +48,7 @@ real_time_packages() { real_test -p 3 -parallel 4 "$@"; }
 
 # other_packages_with_locks lists the packages of the group "race detector, others". The tests of simulate have
 # no goroutines, and those of supervisor and fsm have few.
-other_packages_with_locks() { packages_with_locks | grep -v -E "$real_time|^\./(simulate|supervisor|fsm)$"; }
+other_packages_with_locks() { packages_with_locks | grep -v -P "$real_time|^\./(internal/cli/simulate|supervisor|supervisor/core|fsm)$"; }
 
 # lower_priority lets this shell and its children run only when a core is idle. Mere niceness is not enough:
 # the kernel would still take their core for busy, and crowd the nodes onto the other.
@@ -58,7 +58,7 @@ lower_priority() {
 }
 
 # race_packages lists the packages whose short tests "make test-ci" repeats under the race detector. It also runs their long tests.
-race_packages() { packages_with_locks | grep -E "$real_time"; other_packages_with_locks; }
+race_packages() { packages_with_locks | grep -P "$real_time"; other_packages_with_locks; }
 
 # The tests on real nodes that "make test" runs: a lost leader, a deploy with a rollback, a container, a backup with a restore,
 # and the stored data of the last release.

@@ -28,13 +28,13 @@ code=':!docs :(exclude,glob)*.md :!examples/README.md'
 not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh :!scripts/lib/searches.sh'
 scripts="scripts $not_runners"
 core='tree supervisor'
-cluster="$core placement fsm cluster gossip link agent node internal/test/lab"
-processes='keeper runner internal/process'
-commands='cmd api view internal/operator'
-images='internal/container internal/shipping internal/test/imagetest'
-importer='internal/compose/importer internal/compose internal/treefile spec'
-mirrors_changed='has_changed internal/mirror internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
-	cluster/decide/mirror* cluster/decide/volume*'
+cluster="$core placement fsm cluster gossip node internal/agent internal/decide internal/model internal/test/lab"
+processes='internal/process internal/base'
+commands='cmd api view internal/cli internal/server internal/status internal/answers internal/remote'
+images='internal/network internal/storage internal/leader internal/remote internal/test/imagetest'
+importer='internal/compose internal/model spec'
+mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
+	internal/decide/mirror* internal/decide/volume*'
 
 suite test 4 "$everyday" .
 suite test-ci 17 "$tools" .
@@ -42,10 +42,10 @@ when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code"
 when='has_turn 1' suite test-newer-go 8 "$everyday" "$code"
 suite lint 1 '' .
 when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
-compat_paths="$cluster $processes $commands $images $importer relay keys internal/https internal/mirror internal/test/compat"
+compat_paths="$cluster $processes $commands $images $importer internal/relay internal/test/compat"
 suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
 suite compat/live 15 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
-race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/test/simtest)(/|$)'
+race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/decide|internal/test/simtest)(/|$)'
 race_tools='/(internal/test|jepsen-lite)/'
 # The suites above run the tests of the documentation too.
 race_row() { suite "race/$1" "$2" "$tools $orders" "$code $not_runners" run_make race "${@:3}"; }
@@ -63,38 +63,39 @@ when='has_turn 1' suite explore-level-1 3 '' "$core internal/test/explore" go_ru
 chaos_paths="$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml"
 suite chaos-scripts/faults 12 "$tools" "$chaos_paths" chaos_faults
 suite chaos-scripts/random 10 "$tools" "$chaos_paths" chaos_random
-suite test-cgroup 2 "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
-suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
-when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
+suite test-cgroup 2 "$uml $containers procps python3" "$processes node internal/agent internal/status/usage internal/network internal/test/cgrouptest"
+suite test-systemd 5 "$tools" "$processes node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
+when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes node cmd internal/cli deploy internal/test/systemdtest internal/test/bug"
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
-	"$cluster relay internal/shipping examples internal/test/daemontest"
+	"$cluster $images internal/relay examples internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
-	'fsm internal/decide runner internal/shipping internal/test/daemontest internal/test/restserver'
+	"$images fsm internal/decide internal/model internal/process internal/test/daemontest internal/test/restserver"
 suite test-network 5 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
-	"$cluster relay runner internal/container internal/shipping internal/test/nettest"
+	"$cluster $images internal/relay internal/process internal/test/nettest"
 suite verdicts 1 '' 'internal/decide/verdict internal/base/site' scripts/go-test.sh ./internal/decide/verdict -seeds 1000
-suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
-suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
+suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict internal/base internal/model internal/status internal/test/httpstest"
+suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/base internal/test/sshtest"
 app_row() {
 	suite "test-app/$1" "$2" \
 		"$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring
 		etcd-server etcd-client" \
-		"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress
+		"$cluster $processes $commands $images $importer internal/relay examples internal/test/daemontest internal/test/wordpress
 		docs/guides/replicated-services.md" \
 		run_make test-app "${@:3}"
 }
 app_row orders 10 ONLY=.
 app_row projects 15 SKIP='^TestApp(Etcd)?$'
 app_row etcd 7 ONLY=etcd
-deploys_paths="$cluster $processes $commands $images $importer relay internal/https internal/test/deploytest"
+deploys_paths="$cluster $processes $commands $images $importer internal/relay internal/test/deploytest"
 previous=bin/compat/$newest/selfware-node
 suite test-deploys/plain 10 "$containers git sqlite3" "$deploys_paths" run_make test-deploys
 suite test-deploys/upgrade 5 "$containers git sqlite3" "$deploys_paths" run_make "$previous" test-deploys PREVIOUS="$previous" SEED=101 SEEDS=12
 mirror_row() {
 	suite "test-mirror/$1" "$2" \
 		"$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
-		'fsm cluster agent node keeper internal/mirror internal/storage/volume internal/test/mirrortest internal/test/wordpress' \
+		'fsm cluster node internal/agent internal/decide internal/process/keeper internal/*/mirror/* internal/storage/volume
+		internal/test/mirrortest internal/test/wordpress' \
 		run_make test-mirror ONLY="$3"
 }
 mirror_row basics 9 'FailoverReturn|FreezeEndsWithTheLease|StoredMirror'
@@ -104,13 +105,14 @@ when=$mirrors_changed mirror_row kernel 19 'LostLink|WritesW|DiskHangsAndLoses|F
 when=$mirrors_changed mirror_row operations 19 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
 when=$mirrors_changed mirror_row protection 12 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
-suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' 'api view metrics notify deploy docs/guides/monitoring.md internal/test/monitortest'
-suite test-browser 3 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
-suite test-packages 6 "$tools lintian rpm mandoc" "cmd node keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
+suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
+	'api view deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
+suite test-browser 3 'chromium fonts-liberation' 'api view internal/server internal/test/browsertest internal/test/webtest'
+suite test-packages 6 "$tools lintian rpm mandoc" "cmd node internal/cli internal/process/keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
 machines_row() {
 	suite "test-machines/$1" "$2" "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git
 		rpm dpkg-dev iproute2 curl openssl pebble busybox-static" \
-		"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/mirror internal/test/machinetest" \
+		"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/test/machinetest" \
 		run_make test-machines ONLY="$3"
 }
 machines_row site 14 'FirstSite'

@@ -14,5 +14,5 @@
 // # How it is tested
 //
 // The tests use buffers and sockets in place of stderr. A node under systemd is tested in
-// cmd/selfware-node.
+// internal/cli.
 package journal

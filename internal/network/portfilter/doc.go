@@ -1,7 +1,7 @@
 // Package portfilter closes ports of a machine to all other machines, except the nodes of the cluster.
 //
 // Each node has an nftables table of its own, such as selfware_ports_4711, while it has ports to close. Package nftable
-// explains why that table survives agents and reloads of the firewall, and ends with the keeper. Package relay/control
+// explains why that table survives agents and reloads of the firewall, and ends with the keeper. Package internal/relay/control
 // chooses the ports, and the runner waits for them before it starts a child.
 //
 // # Guarantees

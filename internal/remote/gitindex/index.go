@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/selfware/selfware/internal/base/paths"
 )
@@ -198,10 +199,10 @@ func ResolveLinks(name string) string {
 	return filepath.Join(ResolveLinks(filepath.Dir(name)), filepath.Base(name))
 }
 
-var databaseName = regexp.MustCompile(`(?i)\.(db|sqlite\d?|rdb|aof|duckdb)$`)
+var databaseName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?i)\.(db|sqlite\d?|rdb|aof|duckdb)$`) })
 
 // IsDatabaseName reports whether a file is named like a database.
-func IsDatabaseName(name string) bool { return databaseName.MatchString(name) }
+func IsDatabaseName(name string) bool { return databaseName().MatchString(name) }
 
 // IsPlaceholder reports whether a file of this name only keeps its folder in git.
 func IsPlaceholder(name string) bool {

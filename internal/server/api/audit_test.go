@@ -29,7 +29,7 @@ var routesWithoutEvent = map[string]string{
 var routesTestedElsewhere = map[string]string{
 	"leave restore-snapshot restore-with-secrets finish-upgrade": "cluster.TestRecordsNameTheCaller, for cluster.WithCaller",
 	"prune make-room":                      "TestDroppedRevisionsNameTheCaller",
-	"import-volume exec":                   "TestAdviceForTheTokenOfAProject in cmd/selfware-node",
+	"import-volume exec":                   "TestAdviceForTheTokenOfAProject in internal/cli",
 	"rotate lock remove-lock set-recovery": "TestNobodyChangesKeysUnderAnotherName",
 }
 

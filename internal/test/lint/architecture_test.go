@@ -1,10 +1,12 @@
 package lint
 
 import (
+	"fmt"
 	"go/ast"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -12,12 +14,10 @@ import (
 var (
 	span = regexp.MustCompile("`([^`]+)`")
 	name = regexp.MustCompile(`^(?:\w+\.)?([A-Za-z]\w*)$`)
-	// topFolder matches the folder of a file at the top of the module, or directly below internal.
-	topFolder = regexp.MustCompile(`^(internal/)?[^/]+`)
 )
 
 // TestArchitectureNames: a file that docs/architecture.md names is there, and declares what
-// the same sentence or cell names after it. All packages of the product are named.
+// the same sentence or cell names after it.
 func TestArchitectureNames(t *testing.T) {
 	root := moduleRoot(t)
 	src, err := load(root)
@@ -57,11 +57,6 @@ func TestArchitectureNames(t *testing.T) {
 	if found < 20 {
 		t.Errorf("it names %d functions and types", found)
 	}
-	for _, folder := range src.folders() {
-		if !within(folder, "internal", "jepsen-lite", "examples", "cmd") && !strings.Contains(string(text), "`"+folder+"`") {
-			t.Errorf("it does not name package %s", folder)
-		}
-	}
 }
 
 // declares gives the names of functions, methods, types, constants and variables.
@@ -82,24 +77,24 @@ func declares(d ast.Decl) (ids []*ast.Ident) {
 	return ids
 }
 
-// TestMapNamesEveryFolder checks the map in CONTRIBUTING.md against the folders that have Go files.
-func TestMapNamesEveryFolder(t *testing.T) {
-	root := moduleRoot(t)
-	src, err := load(root)
+// TestArchitectureShowsTheLayers checks that the tree of folders in docs/architecture.md is the list that the imports follow.
+func TestArchitectureShowsTheLayers(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(filepath.Join(root, "CONTRIBUTING.md"))
-	if err != nil {
-		t.Fatal(err)
+	var shown, want []string
+	for _, m := range regexp.MustCompile(`(?m)^ ?(\d+)  ([\w/-]+)`).FindAllStringSubmatch(string(text), -1) {
+		shown = append(shown, m[1]+" "+m[2])
 	}
-	folders := make(map[string]bool)
-	for _, s := range src.sources {
-		folders[topFolder.FindString(s.path)] = true
-	}
-	for folder := range folders {
-		if !strings.Contains(string(text), "`"+folder+"`") {
-			t.Errorf("the map in CONTRIBUTING.md lacks the folder %s", folder)
+	for i, folders := range layers {
+		for _, folder := range folders {
+			want = append(want, fmt.Sprint(i+1, " ", folder))
 		}
+	}
+	slices.Sort(shown)
+	slices.Sort(want)
+	if !slices.Equal(shown, want) {
+		t.Errorf("the page shows\n%q\nand the layers are\n%q", shown, want)
 	}
 }

@@ -22,8 +22,8 @@ var pure = []pureRule{
 	{folder: "supervisor/breaker", except: "breaker"},
 	{folder: "placement"},
 	{folder: "view"},
-	{folder: "relay/route"},
-	{folder: "cluster/decide"},
+	{folder: "internal/relay/route"},
+	{folder: "internal/decide"},
 	{folder: "internal/decide/profiles"},
 	{folder: "internal/base/dependency"},
 	{folder: "internal/model/twins"},
@@ -40,6 +40,7 @@ var pure = []pureRule{
 	{folder: "internal/status/mirror/status"},
 	{folder: "internal/model/mirror/steps"},
 	{folder: "internal/base/cmdline"},
+	{folder: "internal/base/paths"},
 	{folder: "internal/model/diskreport"},
 	{folder: "internal/status/eventcode"},
 	{folder: "internal/decide/volumestatus"},
@@ -54,7 +55,7 @@ var pure = []pureRule{
 var impure = []string{
 	"os", "net", "sync", "context", "log", "io", "math/rand", "crypto/rand", "syscall",
 	"runtime", "unsafe", "testing", "embed", "plugin", "golang.org/x/sys",
-	module + "/internal/process/linux", module + "/internal/process/priority", module + "/internal/wait",
+	module + "/internal/base/linux", module + "/internal/base/priority", module + "/internal/base/wait",
 }
 
 // clocks lists the names in package time that pure packages must not use.

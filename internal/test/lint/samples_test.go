@@ -55,18 +55,17 @@ func TestLayers(t *testing.T) {
 	ours := func(p string) string { return `import _ "` + module + "/" + p + `"` }
 	run(t, checkLayers, []sample{
 		{"placement/a.go", ours("tree"), ""},
-		{"placement/a.go", ours("fsm"), "reaches fsm through its imports"},
+		{"placement/a.go", ours("spec"), "placement may not import spec"},
 		{"supervisor/a.go", ours("placement"), "supervisor may not import placement"},
-		{"agent/a.go", ours("fsm"), "reaches fsm through its imports"},
-		{"agent/a_test.go", ours("fsm"), ""},
-		{"cluster/a.go", ours("runner"), "reaches runner through its imports"},
-		{"cluster/raftnet/a.go", ours("cluster"), "cluster/raftnet may not import cluster"},
-		{"node/a.go", ours("agent"), ""},
-		{"runner/a.go", ours("supervisor"), "reaches supervisor through its imports"},
+		{"internal/agent/a.go", ours("fsm"), "reaches fsm through its imports"},
+		{"internal/agent/a_test.go", ours("fsm"), ""},
+		{"cluster/a.go", ours("cluster/raftnet"), ""},
+		{"node/a.go", ours("internal/agent"), ""},
+		{"internal/process/runner/a.go", ours("supervisor/core"), "reaches supervisor/core through its imports"},
 		{"plugins/a.go", "", "say where it belongs"},
 		{"internal/other/a.go", "", "say where it belongs"},
-		{"internal/test/simtest/disk/a.go", ours("runner"), ""},
-		{"examples/shop/a.go", ours("api"), "examples/shop may not import api"},
+		{"internal/test/simtest/disk/a.go", ours("internal/process/runner"), ""},
+		{"examples/shop/a.go", ours("internal/test/lab"), "examples/shop may not import internal/test/lab"},
 		{"gossip/a.go", `import _ "github.com/hashicorp/memberlist"`, ""},
 		{"gossip/a.go", `import _ "github.com/hashicorp/raft"`, "gossip may not import github.com/hashicorp/raft"},
 		{"cluster/mux/a.go", `import _ "golang.org/x/sys/unix"`, ""},
@@ -81,11 +80,11 @@ func TestLayersByAnyWay(t *testing.T) {
 		graph map[string][]string
 		want  int
 	}{
-		"apart":        {map[string][]string{"agent": {"link"}, "cluster": {"link"}, "link": {"tree"}}, 0},
-		"by way of x":  {map[string][]string{"agent": {"x"}, "x": {"y"}, "y": {"cluster"}}, 1},
-		"the other":    {map[string][]string{"cluster": {"agent"}}, 1},
+		"apart":        {map[string][]string{"internal/agent": {"link"}, "cluster": {"link"}, "link": {"tree"}}, 0},
+		"by way of x":  {map[string][]string{"internal/agent": {"x"}, "x": {"y"}, "y": {"cluster"}}, 1},
+		"the other":    {map[string][]string{"cluster": {"internal/agent"}}, 1},
 		"in a circle":  {map[string][]string{"fsm": {"link"}, "link": {"fsm"}}, 2},
-		"from outside": {map[string][]string{"node": {"agent", "cluster"}}, 0},
+		"from outside": {map[string][]string{"node": {"internal/agent", "cluster"}}, 0},
 	} {
 		if found := checkApart(c.graph); len(found) != c.want {
 			t.Errorf("%s: found %v, want %d", name, found, c.want)
@@ -94,7 +93,7 @@ func TestLayersByAnyWay(t *testing.T) {
 }
 
 func TestSignatures(t *testing.T) {
-	const header = `import "` + module + `/internal/https/site"` + "\n"
+	const header = `import "` + module + `/internal/base/site"` + "\n"
 	run(t, checkSignatures, []sample{
 		{"api/client/a.go", header + "func (*Client) Set(site.Settings) {}", "Set uses site.Settings"},
 		{"node/a.go", header + "func List() ([]*site.Request, error)", "List uses site.Request"},
@@ -229,7 +228,7 @@ func TestGoroutines(t *testing.T) {
 
 func TestDocuments(t *testing.T) {
 	check := func(src *tree) []finding {
-		src.add("internal/server/api/doc.go", "// Package p is for samples.\npackage p")
+		src.add("api/doc.go", "// Package p is for samples.\npackage p")
 		return checkDocuments(src)
 	}
 	run(t, check, []sample{
@@ -251,7 +250,7 @@ func TestDocuments(t *testing.T) {
 	})
 	run(t, checkDocuments, []sample{
 		{"api/a.go", "", "api: has no doc.go"},
-		{"internal/server/api/doc.go", "", "api: has no doc.go"},
+		{"api/doc.go", "", "api: has no doc.go"},
 		{"api/a_test.go", "", ""},
 	})
 }

@@ -12,7 +12,7 @@ const (
 	maxFunction    = 70
 	maxFunctionP95 = 40
 	maxFile        = 500
-	maxGoroutines  = 15
+	maxGoroutines  = 45
 )
 
 // checkSizes measures functions and files.
@@ -86,7 +86,7 @@ func groupStarts(t *tree) []finding {
 func startsOf(t *tree, match func(ast.Node) bool, what string) []finding {
 	var found []finding
 	for _, s := range t.shipped() {
-		if within(s.folder(), "internal", "jepsen-lite", "examples") {
+		if within(s.folder(), "internal/test", "jepsen-lite", "examples") {
 			continue
 		}
 		ast.Inspect(s.file, func(n ast.Node) bool {

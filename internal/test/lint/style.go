@@ -15,7 +15,7 @@ const maxOneWordPercent = 25
 const maxTerms = 5
 
 // maxFields limits the direct fields of structs that tend to collect the state of every feature.
-var maxFields = map[string]int{"runner.proc": 20, "cluster.leader": 28}
+var maxFields = map[string]int{"internal/process/runner.proc": 20, "cluster.leader": 28}
 
 // productFiles returns the files that are neither tests nor test tools.
 func (t *tree) productFiles() []*source {

@@ -35,8 +35,8 @@ func TestOneWordNames(t *testing.T) {
 func TestFieldCounts(t *testing.T) {
 	const twenty = "a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t int"
 	run(t, checkFieldCounts, []sample{
-		{"runner/a.go", "type proc struct { " + twenty + " }", ""},
-		{"runner/a.go", "type proc struct { " + twenty + "; embedded }", "proc has 21 fields"},
+		{"internal/process/runner/a.go", "type proc struct { " + twenty + " }", ""},
+		{"internal/process/runner/a.go", "type proc struct { " + twenty + "; embedded }", "proc has 21 fields"},
 		{"agent/a.go", "type proc struct { " + twenty + "; embedded }", ""},
 	})
 }

@@ -3,7 +3,7 @@
 // A package that owns what a page lists has a test that builds the page and calls Check. After a
 // change this writes the pages again:
 //
-//	go test ./spec ./api ./cmd/selfware-node -run Reference -update
+//	go test ./spec ./internal/server/api ./internal/cli -run Reference -update
 //
 // # Faults
 //

@@ -169,3 +169,26 @@ func TestEachPackageIsInExactlyOneRowOfRace(t *testing.T) {
 	packages := slices.DeleteFunc(whole, func(argument string) bool { return !strings.Contains(argument, "/") })
 	checkExactlyOneRow(t, rows, packages, slices.Contains)
 }
+
+// A pattern that matches nothing causes no error: changes of the moved files would only stop selecting their suite.
+func TestEachPatternOfTheTableMatchesAFile(t *testing.T) {
+	need.Program(t, "bash", "git")
+	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
+		t.Skip("needs a checkout")
+	}
+	readFiles(t, "scripts/lib/*.sh")
+	const script = `set -f; suite() { printf '%s\n' $4; case ${when-} in has_changed*) printf '%s\n' ${when#has_changed} ;; esac; }
+		. scripts/lib/suite-table.sh`
+	patterns := runBash(t, script)
+	slices.Sort(patterns)
+	for _, pattern := range slices.Compact(patterns) {
+		if pattern == "" || pattern[0] == ':' { // an exclusion
+			continue
+		}
+		files := runBash(t, `git ls-files -- "$1"`, pattern)
+		if files[0] == "" {
+			t.Errorf("%s in scripts/lib/suite-table.sh matches no file", pattern)
+		}
+		_, _ = os.Stat(filepath.Join(root, files[0])) // so that Go's cache of test results notices a move
+	}
+}

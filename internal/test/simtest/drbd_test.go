@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 )
 
-// This file replaces the packages drbd and local of internal/mirror. It gives each machine modelled devices, and an agent
+// This file replaces the packages drbd and local of internal/storage/mirror. It gives each machine modelled devices, and an agent
 // that follows the real steps.Next with them. It checks P29.
 
 const (
