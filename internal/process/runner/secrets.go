@@ -16,7 +16,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/redact"
 	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/process/leftover"
+	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/process/oci"
 )
