@@ -359,7 +359,7 @@ otp:
 	$(GO) test ./internal/test/otp -count 1 -run TestLibrary -library.traces 20000 -library.seed $(SEED)
 	$(OTP) -traces $(TRACES) -seed $(SEED)
 
-# The last line is a summary. A violation is printed as a script for supervisor/testdata.
+# The last line is a summary. A violation is printed as a script for supervisor/core/testdata.
 explore:
 	$(EXPLORE) $(if $(DEEP),-deep) $(ONLY)
 

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -38,7 +38,7 @@ type siteSubscription struct {
 }
 
 // noteTree records the routes of a tree, which is nil if it was deleted.
-func (s *siteTable) noteTree(name string, t *supervisor.Tree) {
+func (s *siteTable) noteTree(name string, t *core.Tree) {
 	var routes []site.Route
 	if t != nil {
 		routes = t.Routes()
@@ -61,12 +61,12 @@ func (s *siteTable) noteCommands(committed []*proposal) {
 }
 
 // hasURL reports whether a route of the tree leads to an address.
-func hasURL(t *supervisor.Tree, a *tree.Address) bool {
+func hasURL(t *core.Tree, a *tree.Address) bool {
 	return len(t.Routes()) > 0 && slices.ContainsFunc(t.Routes(), func(r site.Route) bool { return r.Address == a.ID() })
 }
 
 // markOutdated sets Backend.Outdated in a route.
-func markOutdated(t *supervisor.Tree, route []link.Backend) {
+func markOutdated(t *core.Tree, route []link.Backend) {
 	if _, isUpdating := t.Rollout(); !isUpdating {
 		return
 	}

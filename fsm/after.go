@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -37,7 +37,7 @@ func (g *dependencyGraph) hasTree(name string) bool {
 }
 
 // newDependencyGraph builds the graph of trees. Trees without dependencies or dependents are left out.
-func newDependencyGraph(trees map[string]*supervisor.Tree) dependencyGraph {
+func newDependencyGraph(trees map[string]*core.Tree) dependencyGraph {
 	g := dependencyGraph{after: make(map[string][]string), followers: make(map[string]map[string][]string), rank: make(map[string]int)}
 	for _, name := range slices.Sorted(maps.Keys(trees)) {
 		for _, path := range trees[name].Spec().After {
@@ -187,7 +187,7 @@ func (s *state) sendDependInputs() {
 }
 
 // dependencyStates returns the state of every path that t comes after.
-func (s *state) dependencyStates(t *supervisor.Tree) []tree.Dependency {
+func (s *state) dependencyStates(t *core.Tree) []tree.Dependency {
 	var on []tree.Dependency
 	for _, path := range t.Spec().After {
 		d := tree.Dependency{Path: path}
@@ -228,7 +228,7 @@ func (s *state) sendFollowInputs() {
 
 // followedPaths lists the paths of t that other trees come after. While such a tree is still stopping,
 // Clear keeps its previous value.
-func (s *state) followedPaths(t *supervisor.Tree, endingCache map[string]bool) []tree.Followed {
+func (s *state) followedPaths(t *core.Tree, endingCache map[string]bool) []tree.Followed {
 	var paths []tree.Followed
 	followers := s.graph.followers[t.Name()]
 	for _, path := range slices.Sorted(maps.Keys(followers)) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -34,7 +34,7 @@ type backupIndex struct {
 }
 
 // updateBackupUser updates one path in the index, and reports whether its settings may have changed.
-func (s *state) updateBackupUser(t *supervisor.Tree, path string) (changed bool) {
+func (s *state) updateBackupUser(t *core.Tree, path string) (changed bool) {
 	var settings *tree.Backup
 	if len(s.volumesByPath[path]) > 0 {
 		worker, _ := t.Find(path)

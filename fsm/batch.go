@@ -5,7 +5,7 @@ import (
 	"maps"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -130,7 +130,7 @@ func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
 		if trees > MaxTrees {
 			return refusalError("cluster.trees", numberText(MaxTrees))
 		}
-		if _, err := supervisor.NewTreeOn(*spec, s.membersFor(spec)); err != nil {
+		if _, err := core.NewTreeOn(*spec, s.membersFor(spec)); err != nil {
 			return refusalError("spec", message.Of(err))
 		}
 	}

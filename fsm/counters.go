@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -54,7 +54,7 @@ func (m *monitoring) findTreeCounters(treeName string) (int, bool) {
 }
 
 // stepAndCount calls t.Step and adds its decisions to the counters.
-func (s *state) stepAndCount(t *supervisor.Tree, in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
+func (s *state) stepAndCount(t *core.Tree, in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	if s.oldRulesLackCounters() {
 		return t.Step(in, at)
 	}
@@ -90,7 +90,7 @@ func childEventOf(in tree.Input) tree.ChildEvent {
 
 // reportedRestarts returns the restart count of the child if ev reports restarts that a disconnected
 // node made, and 0 otherwise. A single decision stands for all of these restarts.
-func reportedRestarts(t *supervisor.Tree, ev *tree.ChildEvent) int {
+func reportedRestarts(t *core.Tree, ev *tree.ChildEvent) int {
 	if ev.Type != tree.EventRestarted {
 		return 0
 	}
@@ -143,7 +143,7 @@ func (s *state) addToCounter(treeName string, verdict tree.Verdict, cause string
 }
 
 // filteredTo returns a copy of m that has only the counters of the given trees.
-func (m monitoring) filteredTo(trees map[string]*supervisor.Tree) monitoring {
+func (m monitoring) filteredTo(trees map[string]*core.Tree) monitoring {
 	kept := monitoring{Notify: m.Notify, Heartbeat: m.Heartbeat} // Counters stays nil if there are none, as it is after a restore
 	for _, c := range m.Counters {
 		if trees[c.Tree] != nil {

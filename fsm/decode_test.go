@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -200,11 +200,11 @@ func partialRestore(t *testing.T) {
 // TestBadSnapshots: what decodes and is no state of ours is refused in full.
 func TestBadSnapshots(t *testing.T) {
 	h := running(t)
-	state := func() supervisor.State { return h.m.s.trees["shop"].State() }
+	state := func() core.State { return h.m.s.trees["shop"].State() }
 	for what, spoil := range map[string]func(*snapshot){
 		"another schema":       func(s *snapshot) { s.Schema += MaxLevel + 1 },
 		"an empty node":        func(s *snapshot) { s.Nodes = append(s.Nodes, nil) },
-		"a tree without spec":  func(s *snapshot) { s.Trees = append(s.Trees, supervisor.State{}) },
+		"a tree without spec":  func(s *snapshot) { s.Trees = append(s.Trees, core.State{}) },
 		"a child too few":      func(s *snapshot) { s.Trees[0].Nodes = s.Trees[0].Nodes[1:] },
 		"a child of another":   func(s *snapshot) { s.Trees[0].Nodes[0].Path = "mall/a" },
 		"a bad leaving child":  func(s *snapshot) { s.Trees[0].Leaving = state().Nodes },

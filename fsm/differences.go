@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // Limits for the description of two states that differ.
@@ -155,7 +155,7 @@ func itemsByName(list reflect.Value) map[string]reflect.Value {
 var nameFields = [][]string{{"Index", "N"}, {"Index", "Pos"}, {"Path"}, {"ID"}, {"Name"}, {"Node"}}
 
 func itemName(item reflect.Value) string {
-	if t, ok := item.Interface().(supervisor.State); ok {
+	if t, ok := item.Interface().(core.State); ok {
 		return t.Spec.Name
 	}
 	for _, fields := range nameFields {

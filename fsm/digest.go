@@ -9,7 +9,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // This file computes the hash for a checksum entry. The cost is proportional to what has changed: each
@@ -29,23 +29,23 @@ const (
 // trees keep.
 type digestCache struct {
 	hasher
-	unhashed   int                 // number of changes of children that are not hashed yet
-	records    []supervisor.Digest // digests of the records that were retained at the last checksum
-	newRecords int                 // number of records added since the last checksum
+	unhashed   int           // number of changes of children that are not hashed yet
+	records    []core.Digest // digests of the records that were retained at the last checksum
+	newRecords int           // number of records added since the last checksum
 
 	// Where the next recheck begins.
 	tree         string
 	part, record int
 }
 
-// hasher implements supervisor.Hasher.
+// hasher implements core.Hasher.
 type hasher struct {
 	buf         bytes.Buffer
 	bytesHashed int   // bytes hashed so far
 	err         error // the first error
 }
 
-func (h *hasher) Hash(v any, more string) supervisor.Digest {
+func (h *hasher) Hash(v any, more string) core.Digest {
 	h.buf.Reset()
 	h.err = cmp.Or(h.err, bufferMode.MarshalToBuffer(v, &h.buf))
 	h.buf.WriteString(more)
@@ -54,7 +54,7 @@ func (h *hasher) Hash(v any, more string) supervisor.Digest {
 	if h.buf.Cap() > recheckBytes { // after a large spec or secret
 		h.buf = bytes.Buffer{}
 	}
-	return supervisor.Digest{binary.BigEndian.Uint64(sum[:]), binary.BigEndian.Uint64(sum[8:])}
+	return core.Digest{binary.BigEndian.Uint64(sum[:]), binary.BigEndian.Uint64(sum[8:])}
 }
 
 // computeChecksum returns a hash that depends only on the state.
@@ -75,7 +75,7 @@ func (s *state) hashIfManyChanges() {
 	}
 }
 
-func (s *state) digestTrees() (sum supervisor.Digest) {
+func (s *state) digestTrees() (sum core.Digest) {
 	for _, t := range s.trees { // order-free: a sum
 		sum = sum.Plus(t.Digest(&s.digests))
 	}
@@ -106,7 +106,7 @@ func (s *state) recheckTrees() {
 	d.tree = ""
 }
 
-func (s *state) digestRecords() (sum supervisor.Digest) {
+func (s *state) digestRecords() (sum core.Digest) {
 	d, kept := &s.digests, s.retainedRecords()
 	known := min(len(d.records), max(0, len(kept)-d.newRecords))
 	d.record = max(0, d.record-(len(d.records)-known))

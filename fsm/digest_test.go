@@ -10,7 +10,7 @@ import (
 	"testing/iotest"
 
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -90,7 +90,7 @@ func TestSilentChangeIsFound(t *testing.T) {
 	need.NotShort(t)
 	h := pools(t, 4000)
 	h.crashAndUp("t9/pool/400")
-	last := func(s *state) supervisor.State { return s.trees["t9"].State() }
+	last := func(s *state) core.State { return s.trees["t9"].State() }
 	for name, damage := range map[string]func(*state){
 		"nothing":  func(*state) {},
 		"a child":  func(s *state) { last(s).Nodes[400].Window[0]++ },

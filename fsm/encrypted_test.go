@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -31,10 +31,10 @@ func (h *harness) secretNames() (names []string) {
 func TestEncryptedValuesLastAsLongAsTheirRevisions(t *testing.T) {
 	h := newHarness(t, "n1")
 	h.must(raiseTo(4), secretSet("shop/db", 9))
-	for i := range supervisor.MaxVersions + 2 {
+	for i := range core.MaxVersions + 2 {
 		h.must(applyEncrypted("shop", fmt.Sprint(i), 9))
 	}
-	if names := h.secretNames(); len(names) != supervisor.MaxVersions+2 || slices.Contains(names, "shop/@0") {
+	if names := h.secretNames(); len(names) != core.MaxVersions+2 || slices.Contains(names, "shop/@0") {
 		t.Errorf("stored: %v", names)
 	}
 	h.must(Command{Type: TypeVerb, Verb: &Verb{Verb: VerbRollout + string(tree.RolloutRevert), Path: "shop", Version: 2}})

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // Image is the state at one log index, which can be encoded while Apply continues. A tree is copied when
@@ -20,12 +20,12 @@ type Image struct {
 	base    []byte // the encoded result of state.baseSnapshot
 	err     error  // the error from encoding base
 	records []Record
-	trees   []*supervisor.Tree // sorted by name
+	trees   []*core.Tree // sorted by name
 
 	mu sync.Mutex
 	// unwritten holds the trees that are not encoded yet. The value is the copy of the tree, or nil if
 	// it has not been copied.
-	unwritten map[*supervisor.Tree]*supervisor.Copy
+	unwritten map[*core.Tree]*core.Copy
 }
 
 // Image returns an image of the current state. The caller must call Encode or Release; until then Apply
@@ -41,7 +41,7 @@ func (m *Machine) Image() *Image {
 
 // newImage returns an image that is not registered in s.images, so Apply does not copy trees for it.
 func (s *state) newImage() *Image {
-	i := &Image{index: s.index, records: slices.Clone(s.retainedRecords()), unwritten: make(map[*supervisor.Tree]*supervisor.Copy, len(s.trees))}
+	i := &Image{index: s.index, records: slices.Clone(s.retainedRecords()), unwritten: make(map[*core.Tree]*core.Copy, len(s.trees))}
 	i.base, i.err = encMode.Marshal(s.baseSnapshot())
 	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
 		i.trees = append(i.trees, s.trees[name])
@@ -51,7 +51,7 @@ func (s *state) newImage() *Image {
 }
 
 // copyTreeForImages copies a tree that is about to change, for each image that has not encoded it yet.
-func (s *state) copyTreeForImages(t *supervisor.Tree) {
+func (s *state) copyTreeForImages(t *core.Tree) {
 	s.images = slices.DeleteFunc(s.images, func(i *Image) bool {
 		i.mu.Lock()
 		defer i.mu.Unlock()
@@ -64,7 +64,7 @@ func (s *state) copyTreeForImages(t *supervisor.Tree) {
 
 // takeTreeCopy returns t as it was when the image was made. It does not need the machine's lock: no Step
 // begins before copyTreeForImages has returned, and Digest writes nothing that Copy reads.
-func (i *Image) takeTreeCopy(t *supervisor.Tree) *supervisor.Copy {
+func (i *Image) takeTreeCopy(t *core.Tree) *core.Copy {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	c := i.unwritten[t]
@@ -108,7 +108,7 @@ func (i *Image) Encode(w io.Writer) error {
 	return e.flush()
 }
 
-func encodeTree(e *streamEncoder, c *supervisor.Copy) {
+func encodeTree(e *streamEncoder, c *core.Copy) {
 	var root []byte
 	root, e.err = encMode.Marshal(&c.Root)
 	e.writeMapWithOverrides(root, map[any]func(){"nodes": func() {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -54,7 +54,7 @@ func (m *Machine) updateIndexes() {
 	x.touchedTrees, x.touchedRefs = nil, nil
 }
 
-func hasTimer(t *supervisor.Tree) bool {
+func hasTimer(t *core.Tree) bool {
 	for range t.Jobs() {
 		return true
 	}
@@ -91,7 +91,7 @@ func (s *state) updateRoomAt(c *Command) {
 
 // updatePending records whether a changed path waits for a node. freed is true if the child had a node
 // and has left it.
-func (s *state) updatePending(t *supervisor.Tree, path string, freed bool) {
+func (s *state) updatePending(t *core.Tree, path string, freed bool) {
 	x := &s.indexes
 	if epoch, waited := s.pending[path]; waited {
 		delete(s.pending, path)

@@ -1,7 +1,7 @@
 package fsm
 
 import (
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -34,7 +34,7 @@ func (s *state) runJob(c *Command) Result {
 }
 
 // EachJob visits the jobs of all trees, in no particular order.
-func (v View) EachJob(visit func(supervisor.Job)) {
+func (v View) EachJob(visit func(core.Job)) {
 	for _, name := range v.Timed() {
 		for j := range v.s.trees[name].Jobs() {
 			visit(j)
@@ -43,11 +43,11 @@ func (v View) EachJob(visit func(supervisor.Job)) {
 }
 
 // Job returns the job at path. It returns false if there is no such job.
-func (v View) Job(path string) (supervisor.Job, bool) {
+func (v View) Job(path string) (core.Job, bool) {
 	if t := v.s.trees[tree.TreeName(path)]; t != nil {
 		return t.Job(path)
 	}
-	return supervisor.Job{}, false
+	return core.Job{}, false
 }
 
 // keepHandledJobTimes copies from the current state which due times have been handled, so that a restore

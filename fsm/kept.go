@@ -4,12 +4,12 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file has the rule for runs on lost nodes (P35): a run is kept for as long as its node may return and its plain volumes
-// tie it to that node. A running migration needs no volumes for that. supervisor/kept.go says what that means within a tree.
+// tie it to that node. A running migration needs no volumes for that. supervisor/core/kept.go says what that means within a tree.
 
 // whyNotTied returns why the worker at path need not wait for a node, or "" if it can run nowhere else.
 func (s *state) whyNotTied(path, nodeID string) text {
@@ -53,7 +53,7 @@ func (s *state) filterTiedTo(nodeID string, paths []string) []string {
 }
 
 // findRun is like Tree.Find, but also finds a running migration whose path an edit has given to its replicas.
-func findRun(t *supervisor.Tree, path string) (supervisor.Inspected, bool) {
+func findRun(t *core.Tree, path string) (core.Inspected, bool) {
 	for _, c := range t.RunningMigrations() {
 		if c.Path() == path {
 			return c, true
@@ -63,7 +63,7 @@ func findRun(t *supervisor.Tree, path string) (supervisor.Inspected, bool) {
 }
 
 // updateKept updates one path in s.kept.
-func (s *state) updateKept(t *supervisor.Tree, path string) {
+func (s *state) updateKept(t *core.Tree, path string) {
 	before := s.kept[path]
 	delete(s.kept, path)
 	if c, found := findRun(t, path); found && c.IsKept() {

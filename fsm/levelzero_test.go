@@ -19,7 +19,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -227,7 +227,7 @@ func (r replica) apply(e zeroEntry, seen map[string]int) ([]string, error) {
 	return answers(errs...), err
 }
 
-type bareTree struct{ *supervisor.Tree }
+type bareTree struct{ *core.Tree }
 
 func (b bareTree) state(t *testing.T) []byte {
 	t.Helper()
@@ -292,12 +292,12 @@ func (l *zeroLog) restored(t *testing.T, state []byte) subject {
 		}
 		return replica{m}
 	}
-	var s supervisor.State
+	var s core.State
 	err := decMode.Unmarshal(state, &s)
 	if err != nil {
 		t.Fatalf("the state of a tree of a release cannot be read any more: %v", err)
 	}
-	tree, err := supervisor.FromState(s)
+	tree, err := core.FromState(s)
 	if err != nil {
 		t.Fatalf("a tree of a release does not open any more: %v", err)
 	}

@@ -6,14 +6,14 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // snapshotLoader reads a snapshot. It builds each tree before it reads the next, so at most one tree is
 // in memory as bytes or as plain data.
 type snapshotLoader struct {
 	streamDecoder
-	trees       []*supervisor.Tree
+	trees       []*core.Tree
 	otherFields map[uint64]cbor.RawMessage
 }
 
@@ -71,14 +71,14 @@ func (l *snapshotLoader) readTrees() error {
 	if err != nil {
 		return err
 	}
-	var nodes []supervisor.NodeState
+	var nodes []core.NodeState
 	for range count {
 		clear(nodes)
-		saved := supervisor.State{Nodes: nodes[:0]}
+		saved := core.State{Nodes: nodes[:0]}
 		if err := l.items.Decode(&saved); err != nil {
 			return err
 		}
-		t, err := supervisor.FromState(saved)
+		t, err := core.FromState(saved)
 		if err != nil {
 			return err
 		}

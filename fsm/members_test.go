@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/internal/test/reach"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -132,10 +132,10 @@ func TestEachNodeInAnyLog(t *testing.T) {
 }
 
 // deleting: a tree that is being deleted follows nobody, though lives of it may yet end.
-func deleting(t *supervisor.Tree) bool { return t.State().Deleting }
+func deleting(t *core.Tree) bool { return t.State().Deleting }
 
 // eachOn compares the instances that a tree has with the nodes that the cluster has.
-func eachOn(rt *rapid.T, t *supervisor.Tree, want map[string]string) int {
+func eachOn(rt *rapid.T, t *core.Tree, want map[string]string) int {
 	top := t.Name() + "/e"
 	var names []string
 	shape := t.Shape()

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -15,7 +15,7 @@ import (
 // wantedMirrorSize returns the size that the users of a volume ask for, which is 0 for a plain volume. isAgreed is false
 // if the volume is unused, and while an update has given only some of its users a mirror.
 func (s *state) wantedMirrorSize(name string) (size int64, isAgreed bool) {
-	return s.agreeOnMirrorSize(name, func(t *supervisor.Tree, path string) int64 {
+	return s.agreeOnMirrorSize(name, func(t *core.Tree, path string) int64 {
 		if p := t.Program(path); p != nil {
 			return p.Mirror
 		}
@@ -24,7 +24,7 @@ func (s *state) wantedMirrorSize(name string) (size int64, isAgreed bool) {
 }
 
 // agreeOnMirrorSize is like wantedMirrorSize, with the size that sizeOf returns for each user.
-func (s *state) agreeOnMirrorSize(name string, sizeOf func(t *supervisor.Tree, path string) int64) (size int64, isAgreed bool) {
+func (s *state) agreeOnMirrorSize(name string, sizeOf func(t *core.Tree, path string) int64) (size int64, isAgreed bool) {
 	users, mirrored := s.usersOfVolumes([]string{name}), 0
 	for _, path := range users {
 		if wanted := sizeOf(s.trees[tree.TreeName(path)], path); wanted > 0 {

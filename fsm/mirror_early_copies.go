@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -17,7 +17,7 @@ func (s *state) upcomingConversion(volume Volume) (size int64, isUpcoming bool) 
 	if s.oldRulesLackEarlyCopies() {
 		return 0, false
 	}
-	size, isAgreed := s.agreeOnMirrorSize(volume.Name, func(t *supervisor.Tree, path string) int64 { return t.MirrorAfterUpdate(path, volume.Name) })
+	size, isAgreed := s.agreeOnMirrorSize(volume.Name, func(t *core.Tree, path string) int64 { return t.MirrorAfterUpdate(path, volume.Name) })
 	return size, isAgreed && s.canConvert(volume, size)
 }
 

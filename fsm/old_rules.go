@@ -6,7 +6,7 @@ import "github.com/selfware/selfware/tree/message"
 // a cluster does today. It runs the rules of levels 0 to 6 only while it replays an old log, and those of the previous release
 // until its upgrade is finished.
 //
-// The scheme is that of supervisor/old_rules.go. The other files lead here only through statements such as
+// The scheme is that of supervisor/core/old_rules.go. The other files lead here only through statements such as
 // "if s.oldRulesLackKeptRuns() { ... }", which do nothing at the newest level. Most differences need no such statement, because
 // dispatchByOldRules handles them before or after the command.
 //
@@ -93,7 +93,7 @@ func (s *state) oldRulesLackClosedListen() bool { return s.level < closedListenL
 
 func (s *state) oldRulesLackFenceTime() bool { return s.level < fenceTimeLevel }
 
-// CanCloseListen reports whether an apply closes the fixed ports of its tree. See supervisor.Tree.ClosesListen.
+// CanCloseListen reports whether an apply closes the fixed ports of its tree. See core.Tree.ClosesListen.
 func (v View) CanCloseListen() bool { return v.s.level >= closedListenLevel }
 
 // renderErrorInFirstWording returns what level 0 stores as the answer to a request. err may be nil.

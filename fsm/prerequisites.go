@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -66,7 +66,7 @@ func (n *Node) lackReason(of tree.Prerequisites, now time.Duration) string {
 
 // handleMissingPrerequisite records the lack that made a start fail, and returns the input to pass to
 // the tree.
-func (s *state) handleMissingPrerequisite(t *supervisor.Tree, ev tree.ChildEvent) tree.Input {
+func (s *state) handleMissingPrerequisite(t *core.Tree, ev tree.ChildEvent) tree.Input {
 	req, known := t.Asks(ev.Path)
 	n := s.nodes[s.placed.where[ev.Path]]
 	if !known || req.Epoch != ev.Epoch || n == nil {
@@ -129,7 +129,7 @@ func (s *state) addLack(n *Node, l Lack) bool {
 }
 
 // clearStartFailures removes from all nodes the lacks that concern the children at and below path.
-func (s *state) clearStartFailures(t *supervisor.Tree, path string) {
+func (s *state) clearStartFailures(t *core.Tree, path string) {
 	var needed map[tree.Prerequisites]bool
 	for _, id := range s.nodeIDs() {
 		n := s.nodes[id]

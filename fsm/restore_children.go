@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -51,12 +51,12 @@ func (s *state) removePlaceholder(saved savedNodes) error {
 	for name, t := range s.trees { // order-free: each is changed alone
 		ts := t.State()
 		saved.rewriteDecisions(ts.History)
-		for _, children := range [][]supervisor.NodeState{ts.Nodes, ts.Leaving} {
+		for _, children := range [][]core.NodeState{ts.Nodes, ts.Leaving} {
 			for i := range children {
 				saved.rewriteChild(t, &children[i])
 			}
 		}
-		rewritten, err := supervisor.FromState(ts)
+		rewritten, err := core.FromState(ts)
 		if err != nil {
 			return err
 		}
@@ -70,7 +70,7 @@ func (s *state) removePlaceholder(saved savedNodes) error {
 	return nil
 }
 
-func (saved savedNodes) rewriteChild(t *supervisor.Tree, child *supervisor.NodeState) {
+func (saved savedNodes) rewriteChild(t *core.Tree, child *core.NodeState) {
 	nodeName := saved.nameByPath[child.Path]
 	child.Life.Last = ""
 	if c, found := t.Find(child.Path); found && c.Worker() && c.Spec().Stays && !c.PerNode() {

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -140,7 +140,7 @@ func checkMoved(f failer, old, m *Machine) {
 	for name, t := range m.s.trees {
 		s := t.State()
 		s.History, s.Rollout = nil, nil
-		for _, nodes := range [][]supervisor.NodeState{s.Nodes, s.Leaving} {
+		for _, nodes := range [][]core.NodeState{s.Nodes, s.Leaving} {
 			for i := range nodes {
 				nodes[i].History, nodes[i].Life.Reason = nil, ""
 				if nodes[i].Watch != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,8 +19,8 @@ func (h *harness) origins(name string) string {
 	var all []string
 	h.m.View(func(v View) {
 		t := v.Tree(name)
-		versions := append([]supervisor.Version{}, t.Versions()...)
-		for _, old := range append(versions, supervisor.Version{Number: t.Version(), Origin: t.Origin()}) {
+		versions := append([]core.Version{}, t.Versions()...)
+		for _, old := range append(versions, core.Version{Number: t.Version(), Origin: t.Origin()}) {
 			text := fmt.Sprint(old.Number)
 			if o := old.Origin; o != nil {
 				text = fmt.Sprintf("%s %s %s %s", text, o.By, o.Message, o.Reason())

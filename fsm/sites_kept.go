@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -15,7 +15,7 @@ import (
 
 // keepOwnCertificates copies the certificate of each host that has lost its secret because the routes of t have changed. before
 // has the previous routes of t. A new host takes the certificate of the wildcard that has served it.
-func (s *state) keepOwnCertificates(t *supervisor.Tree, before []site.Route) {
+func (s *state) keepOwnCertificates(t *core.Tree, before []site.Route) {
 	if s.oldRulesLackKeptCertificates() {
 		return
 	}

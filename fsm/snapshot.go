@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // snapshot is the state as plain data, with everything in a fixed order. The names and numbers of its
@@ -17,16 +17,16 @@ import (
 type snapshot struct {
 	// Schema is the constant Schema plus the level, so a build that does not know the level reports that
 	// it is too old.
-	Schema     uint8              `cbor:"1,keyasint"`
-	ClusterID  string             `cbor:"2,keyasint"`
-	Generation uint64             `cbor:"3,keyasint"`
-	Index      uint64             `cbor:"4,keyasint"`
-	Clock      time.Duration      `cbor:"5,keyasint"`
-	Wall       int64              `cbor:"6,keyasint"`
-	Nodes      []*Node            `cbor:"7,keyasint"`
-	Trees      []supervisor.State `cbor:"8,keyasint"`
-	Records    []Record           `cbor:"9,keyasint"`
-	Requests   []request          `cbor:"10,keyasint"`
+	Schema     uint8         `cbor:"1,keyasint"`
+	ClusterID  string        `cbor:"2,keyasint"`
+	Generation uint64        `cbor:"3,keyasint"`
+	Index      uint64        `cbor:"4,keyasint"`
+	Clock      time.Duration `cbor:"5,keyasint"`
+	Wall       int64         `cbor:"6,keyasint"`
+	Nodes      []*Node       `cbor:"7,keyasint"`
+	Trees      []core.State  `cbor:"8,keyasint"`
+	Records    []Record      `cbor:"9,keyasint"`
+	Requests   []request     `cbor:"10,keyasint"`
 	// LostIndex and LostN are the position of the last dropped record, or 0 if no record was dropped.
 	LostIndex uint64 `cbor:"11,keyasint,omitempty"`
 	LostN     int    `cbor:"12,keyasint,omitempty"`
@@ -127,7 +127,7 @@ func unknownSchemaError(schema int) error {
 
 // buildState builds the state from the snapshot. trees are trees of the snapshot that the caller has
 // already built, in addition to snap.Trees.
-func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
+func (snap *snapshot) buildState(trees ...*core.Tree) (state, error) {
 	s := newState()
 	if err := s.loadLevel(int(snap.Schema)); err != nil {
 		return s, err
@@ -155,7 +155,7 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 		s.putNode(n)
 	}
 	for _, ts := range snap.Trees {
-		t, err := supervisor.FromState(ts)
+		t, err := core.FromState(ts)
 		if err != nil {
 			return s, err
 		}

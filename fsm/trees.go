@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -127,7 +127,7 @@ func (s *state) checkChildLimit(next specsByName) error {
 	return nil
 }
 
-func (s *state) editTree(t *supervisor.Tree, edit tree.Edit) Result {
+func (s *state) editTree(t *core.Tree, edit tree.Edit) Result {
 	after := t.Spec().After
 	ds, err := s.stepTree(t, edit)
 	if err == nil && !slices.Equal(after, edit.Spec.After) {
@@ -146,7 +146,7 @@ func (s *state) createTree(edit tree.Edit) Result {
 	if len(s.trees) >= MaxTrees {
 		return Result{Err: refusalError("cluster.trees", numberText(MaxTrees))}
 	}
-	t, err := supervisor.NewTreeIn(*spec, members, secretsOfTree(s.secrets, spec.Name))
+	t, err := core.NewTreeIn(*spec, members, secretsOfTree(s.secrets, spec.Name))
 	if err != nil {
 		return Result{Err: refusalError("spec", message.Of(err))}
 	}
@@ -244,7 +244,7 @@ func (s *state) dropRevisions(name string, numbers []int, by string) Result {
 }
 
 // revertToVersion applies a previous revision of a tree's spec again.
-func (s *state) revertToVersion(t *supervisor.Tree, v *Verb, by string) Result {
+func (s *state) revertToVersion(t *core.Tree, v *Verb, by string) Result {
 	if v.Verb != VerbRollout+string(tree.RolloutRevert) {
 		return Result{Err: refusalError("verb", plainText(v.Verb))}
 	}

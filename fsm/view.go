@@ -7,7 +7,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -133,7 +133,7 @@ func (v View) Apart() map[string][]string { return v.s.placed.apart }
 func (v View) TreeNames() []string { return slices.Clone(v.s.indexes.names) }
 
 // Tree returns a tree to read during the View; nil if there is none.
-func (v View) Tree(name string) *supervisor.Tree { return v.s.trees[name] }
+func (v View) Tree(name string) *core.Tree { return v.s.trees[name] }
 
 // Pending returns at most limit lives that need a node, the oldest decision first. It leaves out lives
 // that wait for a secret, for a port that they use, or for their volumes.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -38,7 +38,7 @@ func (a sharer) equals(b sharer) bool {
 }
 
 // updateSharer updates one path in s.sharers, and reports whether its entry has changed.
-func (s *state) updateSharer(t *supervisor.Tree, path string) (changed bool) {
+func (s *state) updateSharer(t *core.Tree, path string) (changed bool) {
 	var now sharer
 	now.shared, now.next = t.SharedVolumes(path)
 	before, wasSharer := s.sharers[path]

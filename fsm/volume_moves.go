@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -12,7 +12,7 @@ import (
 
 // moveWithVolumes carries out an operator's move. The workers without volumes move at once. For each other worker or
 // group, it begins a transfer. A move to the node where the volumes are cancels their transfer.
-func (s *state) moveWithVolumes(t *supervisor.Tree, in tree.Move) Result {
+func (s *state) moveWithVolumes(t *core.Tree, in tree.Move) Result {
 	users, err := t.MovableVolumeUsers(in.Path)
 	if err == nil {
 		users, err = s.keepOneUserPerGroup(t, users)
@@ -45,7 +45,7 @@ func (s *state) moveWithVolumes(t *supervisor.Tree, in tree.Move) Result {
 
 // keepOneUserPerGroup leaves out the workers that move with an earlier one. It returns an error if any user of their
 // groups may not move.
-func (s *state) keepOneUserPerGroup(t *supervisor.Tree, users []string) (kept []string, err error) {
+func (s *state) keepOneUserPerGroup(t *core.Tree, users []string) (kept []string, err error) {
 	seen := make(map[*VolumeGroup]bool)
 	for _, path := range users {
 		g := s.groupOfWorker(path)

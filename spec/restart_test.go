@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/internal/test/reach"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -67,7 +67,7 @@ func TestDiffTellsTheTruth(t *testing.T) {
 	changes := reach.NewCounter(t, "changed workers")
 	reach.Check(t, func(rt *rapid.T) {
 		old, next := drawTree(rt), drawTree(rt)
-		sup, err := supervisor.NewTree(old)
+		sup, err := core.NewTree(old)
 		if err != nil {
 			rt.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -34,7 +35,7 @@ var (
 )
 
 // LocalNode is the node name in the decisions of an in-process supervisor.
-const LocalNode = "local"
+const LocalNode = core.LocalNode
 
 // Component is the work of a child. Run returns when the work has ended: nil is a normal exit, an error
 // is an abnormal exit, and a panic is a crash. Finish, DoNotRestart and Escalate make errors that also
@@ -206,10 +207,6 @@ func (b *Builder) allowsRestarts() bool {
 		slices.ContainsFunc(b.children, func(a addedChild) bool { most := a.toChild().MaxRestarts; return most != nil && *most > 0 })
 }
 
-// placeholderProgram is the Program of every in-process worker, since the core recognizes a worker by
-// its program.
-var placeholderProgram = &tree.Program{Argv: []string{"(in this process)"}}
-
 // Supervisor is a tree of components, checked and ready to start.
 type Supervisor struct {
 	// spec leaves out the children that share the spec of the previous child (local_spec.go). fullSpec
@@ -279,7 +276,7 @@ func (s *Supervisor) addChild(c Child) error {
 		if why := describeNilComponent(c.Component); why != "" {
 			return fmt.Errorf("cannot use %s: %s", path(), why)
 		}
-		spec.Program = placeholderProgram
+		spec.Program = core.LocalProgram
 		for range max(1, c.Replicas) {
 			s.workers = append(s.workers, workerSettings{
 				Component: c.Component, check: c.Check, grace: cmp.Or(c.Grace, tree.DefaultGrace), heartbeat: c.Heartbeat,

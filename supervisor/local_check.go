@@ -50,7 +50,7 @@ func (c *Child) validateCheck(parent string) error {
 
 // startCheck starts the check of a life that is up, unless the life is paused or has been asked to stop.
 func (l *eventLoop) startCheck(f *localLife) {
-	if f.child.check == nil || f.check != nil || f.isPaused || f.ctx.Err() != nil || f.child.node.life.Phase != tree.PhaseRunning {
+	if f.child.check == nil || f.check != nil || f.isPaused || f.ctx.Err() != nil || f.child.node.Phase() != tree.PhaseRunning {
 		return
 	}
 	ctx, cancel := context.WithCancel(f.ctx)
@@ -78,7 +78,7 @@ func (f *localLife) runCheck(ctx context.Context) {
 func (l *eventLoop) onCheckReturned(f *localLife, end checkEnd) {
 	f.check.isRunning = false
 	if p, ok := end.Err.(*PanicError); ok {
-		l.logPanic(f.child.node.path, "the check of "+f.child.node.path+" failed: "+end.Detail, p)
+		l.logPanic(f.child.node.Path(), "the check of "+f.child.node.Path()+" failed: "+end.Detail, p)
 	}
 	switch {
 	case f.check.isAwaited:
@@ -86,7 +86,7 @@ func (l *eventLoop) onCheckReturned(f *localLife, end checkEnd) {
 	case f.check.isSuspended:
 		f.check = nil
 		l.startCheck(f) // the pause may be over already
-	case end.Err != nil && !end.isLate && f.child.node.life.Phase != tree.PhaseStopping:
+	case end.Err != nil && !end.isLate && f.child.node.Phase() != tree.PhaseStopping:
 		ev := end.toEvent()
 		l.cancelLife(f, &ev, &chain{ev.Detail, []error{end.Err}})
 	}

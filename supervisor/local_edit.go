@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file adds children to a running supervisor. library_edits.go is the core's part.
+// This file adds children to a running supervisor. core/library_edits.go is the core's part.
 
 // Add makes c the last child of the supervisor at the path parent, and starts it. The outermost supervisor
 // is "". Add does not wait until the child is up; Ready does. No sibling restarts, and no restart window changes.
@@ -47,23 +48,23 @@ type localEdits struct {
 	mu     sync.RWMutex
 	shared sharedEditCall
 	// The inputs are reused, and so is the spec of the child that is being added. The tree keeps none of them.
-	add  addInput
-	drop dropInput
+	add  core.LocalAdd
+	drop core.LocalDrop
 	spec [1]tree.ChildSpec
 }
 
 // findForEdit returns the node at a path that was passed to Add or Remove.
-func (l *eventLoop) findForEdit(path string) (*node, error) {
+func (l *eventLoop) findForEdit(path string) (*core.Child, error) {
 	if l.closing {
 		return nil, ErrStopped
 	}
-	if n := l.tree.byPath[path]; n != nil {
+	if n := l.tree.Lookup(path); n != nil {
 		return n, nil
 	}
-	if n := l.tree.byPath[l.name+"/"+path]; n != nil {
+	if n := l.tree.Lookup(l.name + "/" + path); n != nil {
 		return n, nil
 	}
-	return l.tree.findNode(path) // for its error
+	return l.tree.Find(path) // for its error
 }
 
 func (l *eventLoop) addChild(parent string, c Child) error {
@@ -74,24 +75,24 @@ func (l *eventLoop) addChild(parent string, c Child) error {
 	if err := l.checkPlaceForChild(s, c); err != nil {
 		return err
 	}
-	built := Supervisor{spec: tree.Spec{Name: s.path, Children: l.edits.spec[:0]}} // collects the spec, the workers and the listeners of c
+	built := Supervisor{spec: tree.Spec{Name: s.Path(), Children: l.edits.spec[:0]}} // collects the spec, the workers and the listeners of c
 	if err := built.addChild(c); err != nil {
 		return err
 	}
 	listeners := l.log.listeners
-	l.log.addListeners(s.path, built.listeners) // first, so that they get the decisions to start
+	l.log.addListeners(s.Path(), built.listeners) // first, so that they get the decisions to start
 	l.setVerbosity(false)
 
 	l.edits.mu.Lock()
 	defer l.edits.mu.Unlock()
-	l.edits.add = addInput{tree.Start{Path: s.path, By: addedBy}, &built.spec.Children[0]}
+	l.edits.add = core.LocalAdd{Start: tree.Start{Path: s.Path(), By: addedBy}, Child: &built.spec.Children[0]}
 	ds, err := l.stepTree(&l.edits.add)
 	if err != nil {
 		l.log.listeners = listeners
 		return err
 	}
-	workers := l.addWorkers(s.children[len(s.children)-1], built.workers)
-	l.warnAboutChild(s.path, &built.spec.Children[0])
+	workers := l.addWorkers(s.LastChild(), built.workers)
+	l.warnAboutChild(s.Path(), &built.spec.Children[0])
 	for i := range workers {
 		l.warnAboutGrace(&workers[i])
 	}
@@ -100,23 +101,23 @@ func (l *eventLoop) addChild(parent string, c Child) error {
 }
 
 // checkPlaceForChild returns an error if c cannot become a child of s.
-func (l *eventLoop) checkPlaceForChild(s *node, c Child) error {
-	switch taken := l.tree.byPath[s.path+"/"+c.ID]; {
-	case s.isWorker() || s.spec != nil && s.spec.Many():
-		return fmt.Errorf("%w: cannot add %s/%s: %s is not a supervisor", tree.ErrRefused, s.path, c.ID, s.path)
+func (l *eventLoop) checkPlaceForChild(s *core.Child, c Child) error {
+	switch taken := l.tree.Lookup(s.Path() + "/" + c.ID); {
+	case s.IsWorker() || s.Spec() != nil && s.Spec().Many():
+		return fmt.Errorf("%w: cannot add %s/%s: %s is not a supervisor", tree.ErrRefused, s.Path(), c.ID, s.Path())
 	case taken != nil:
 		return idTakenError(taken)
-	case s.policy.MaxSeconds < minDuration && c.MaxRestarts != nil && *c.MaxRestarts > 0:
-		return durationTooShortError(s.path, "MaxSeconds", s.policy.MaxSeconds)
+	case s.Policy().MaxSeconds < minDuration && c.MaxRestarts != nil && *c.MaxRestarts > 0:
+		return durationTooShortError(s.Path(), "MaxSeconds", s.Policy().MaxSeconds)
 	}
 	return nil
 }
 
 // idTakenError returns the error for adding a child with the id of n.
-func idTakenError(n *node) error {
+func idTakenError(n *core.Child) error {
 	advice := "; remove that child first"
-	if n.retired {
+	if n.IsRetired() {
 		advice = " until the removed child has returned"
 	}
-	return &chain{fmt.Sprintf("%v: cannot add %s: its id is taken%s", tree.ErrRefused, n.path, advice), []error{tree.ErrRefused, ErrIDTaken}}
+	return &chain{fmt.Sprintf("%v: cannot add %s: its id is taken%s", tree.ErrRefused, n.Path(), advice), []error{tree.ErrRefused, ErrIDTaken}}
 }

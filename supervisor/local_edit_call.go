@@ -82,6 +82,6 @@ func (c *editCall) answer(err error) {
 func (c *editCall) stopWaiting(why error) {
 	if r := c.awaited; r != nil {
 		r.calls = slices.DeleteFunc(r.calls, func(other *editCall) bool { return other == c })
-		c.answer(fmt.Errorf("%s is still stopping, and is removed when it has returned: %w", r.node.path, why))
+		c.answer(fmt.Errorf("%s is still stopping, and is removed when it has returned: %w", r.node.Path(), why))
 	}
 }

@@ -158,8 +158,8 @@ func (l *eventLoop) finalError() error {
 // If the supervisor is ending, it also saves the error for Handle.Wait. It also logs the panic of a component
 // that was stopped for a failure, since the tree receives only that failure.
 func (l *eventLoop) noteStopError(f *localLife) {
-	toStop := f.ordered || f.forcedEnd == nil && !f.endReported && f.child.node.life.Phase == tree.PhaseStopping
-	path, failure, word := f.child.node.path, f.realError(), f.result.Word
+	toStop := f.ordered || f.forcedEnd == nil && !f.endReported && f.child.node.Phase() == tree.PhaseStopping
+	path, failure, word := f.child.node.Path(), f.realError(), f.result.Word
 	switch p, panicked := f.result.Err.(*PanicError); {
 	case failure.err == nil, word == tree.VerdictFinish, word == tree.VerdictFail: // Finish and DoNotRestart affect only the child itself
 		return
@@ -203,20 +203,20 @@ const minStopCauses = 8
 // stop, since some of them are cancelled later. It also drops the causes that are no longer needed.
 func (l *eventLoop) saveStopCause(e tree.Epoch) {
 	causes := &l.stopCauses
-	if l.tree.root.ending == 0 {
+	if !l.tree.Root().IsStopping() {
 		if causes.limit > minStopCauses { // clearing a map that was large would be slow each time
 			*causes = stopCauses{}
 		}
 		clear(causes.byEpoch)
 		return
 	}
-	if l.tree.stopping[batch{l.tree.root, e}] == 0 {
+	if !l.tree.IsBatchStopping(e) {
 		return
 	}
 	if len(causes.byEpoch) >= causes.limit {
 		needed := make(map[tree.Epoch]error)
 		for old, cause := range causes.byEpoch { // order-free: a map is filled
-			if l.tree.stopping[batch{l.tree.root, old}] > 0 {
+			if l.tree.IsBatchStopping(old) {
 				needed[old] = cause
 			}
 		}

@@ -45,7 +45,7 @@ func (h *Handle) Send(ev tree.ChildEvent) error {
 	if c == nil {
 		return fmt.Errorf("%w: %s has no component %q", tree.ErrUnknown, h.Name(), ev.Path)
 	}
-	ev.Path = c.node.path
+	ev.Path = c.node.Path()
 	ev.PID, ev.Restarts, ev.Ages = 0, 0, nil
 	if h.hasEnded() {
 		return ErrStopped
@@ -76,7 +76,7 @@ func (h *Handle) Do(in tree.Input) (ds []tree.Decision, err error) {
 	err = ErrStopped
 	h.runInLoop(func() {
 		if !h.loop.closing {
-			h.loop.tree.rootDecisionsOnly = false
+			h.loop.tree.SetRootDecisionsOnly(false)
 			h.loop.origin = inputOrigin{why: "asked by " + by}
 			ds, err = h.loop.stepTree(command)
 			for i := range ds {

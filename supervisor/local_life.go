@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -15,7 +16,7 @@ import (
 // fields that never change.
 type localChild struct {
 	*workerSettings
-	node *node
+	node *core.Child
 
 	// lastStarted is the epoch of the last life that was started, or whose start was cancelled.
 	lastStarted tree.Epoch
@@ -27,13 +28,14 @@ type localChild struct {
 
 // addWorkers makes the entries of l.children for top and the nodes below it, and returns those of the workers.
 // settings has the settings of the workers in start order.
-func (l *eventLoop) addWorkers(top *node, settings []workerSettings) []localChild {
-	l.children = append(l.children, make([]*localChild, len(l.tree.compactHistories)-len(l.children))...)
+func (l *eventLoop) addWorkers(top *core.Child, settings []workerSettings) []localChild {
+	l.children = append(l.children, make([]*localChild, l.tree.Slots()-len(l.children))...)
 	workers, i := make([]localChild, len(settings)), 0
-	top.walk(func(n *node) {
-		if n.isWorker() {
+	top.Walk(func(n *core.Child) {
+		if n.IsWorker() {
 			workers[i] = localChild{workerSettings: &settings[i], node: n}
-			l.children[n.ord], n.owesRun = &workers[i], settings[i].autoRemove
+			l.children[n.Slot()] = &workers[i]
+			n.SetOwesRun(settings[i].autoRemove)
 			i++
 		}
 	})
@@ -51,13 +53,8 @@ func (l *eventLoop) filterWorkers(keep func(*localChild) bool) (kept []*localChi
 	return kept
 }
 
-// compareWorkers sorts workers by start order. It is faster than compareStartOrder, which also compares paths.
-func compareWorkers(a, b *localChild) int {
-	if a.node.isAdded || b.node.isAdded {
-		return comparePositions(a.node, b.node)
-	}
-	return a.node.ord - b.node.ord
-}
+// compareWorkers sorts workers by start order.
+func compareWorkers(a, b *localChild) int { return a.node.Compare(b.node) }
 
 // hasGoroutine reports whether c is a worker whose component has not returned yet. c may be nil.
 func (c *localChild) hasGoroutine() bool { return c != nil && c.life != nil }
@@ -130,7 +127,7 @@ func (f *localLife) reportReady() {
 // Child.Replicas. With any other context it returns "".
 func Instance(ctx context.Context) string {
 	if f, ok := ctx.Value(lifeKey{}).(*localLife); ok && f.child.isReplica {
-		return path.Base(f.child.node.path) // the event loop may change the other fields of the node
+		return path.Base(f.child.node.Path()) // the event loop may change the other fields of the node
 	}
 	return ""
 }
@@ -140,7 +137,7 @@ func Instance(ctx context.Context) string {
 // as that of a function in a cluster, Self returns nil and "".
 func Self(ctx context.Context) (h *Handle, path string) {
 	if f, ok := ctx.Value(lifeKey{}).(*localLife); ok {
-		return f.loop.handle, f.child.node.path
+		return f.loop.handle, f.child.node.Path()
 	}
 	return nil, ""
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -145,10 +146,10 @@ func formatDecision(d *tree.Decision) string {
 // describeConsequence returns the log level for a decision, and says what the decision means for its
 // child.
 func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
-	n := l.tree.byPath[d.Path]
+	n := l.tree.Lookup(d.Path)
 	switch d.Verdict {
 	case tree.VerdictRestart:
-		if d.Cause.Kind == tree.CauseGroup || d.Cause.Path != d.Path && n.isWorker() {
+		if d.Cause.Kind == tree.CauseGroup || d.Cause.Path != d.Path && n.IsWorker() {
 			break // it restarts because of another child, whose failure is logged
 		}
 		if d.After == d.Before && d.Before.Max == 0 {
@@ -161,26 +162,26 @@ func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
 		if d.Delay > 0 {
 			when = "restart in " + formatDuration(d.Delay)
 		}
-		return slog.LevelWarn, fmt.Sprintf("%s%s (%d of %d in %s)", when, n.describeRestartGroup(), d.After.Used, d.After.Max, formatDuration(d.After.Period))
+		return slog.LevelWarn, fmt.Sprintf("%s%s (%d of %d in %s)", when, describeRestartGroup(n), d.After.Used, d.After.Max, formatDuration(d.After.Period))
 	case tree.VerdictEscalate:
 		if d.Cause.Kind == tree.CauseFatal {
-			return slog.LevelError, n.parent.path + " gives up"
+			return slog.LevelError, n.Parent().Path() + " gives up"
 		}
-		return slog.LevelError, fmt.Sprintf("%s, so %s gives up", describeLimitReached(d.Before), n.parent.path)
+		return slog.LevelError, fmt.Sprintf("%s, so %s gives up", describeLimitReached(d.Before), n.Parent().Path())
 	case tree.VerdictFail:
 		switch {
-		case n.parent != nil && n.spec.RestartType == tree.Temporary:
+		case n.Parent() != nil && n.Spec().RestartType == tree.Temporary:
 			return slog.LevelWarn, "it is not restarted, since it is temporary"
-		case n.parent != nil:
+		case n.Parent() != nil:
 			return slog.LevelError, "it is not restarted"
-		case l.tree.spec.RetryAfter > 0:
-			return slog.LevelError, "all its children stop, and start again in " + formatDuration(l.tree.spec.RetryAfter)
+		case l.sup.spec.RetryAfter > 0:
+			return slog.LevelError, "all its children stop, and start again in " + formatDuration(l.sup.spec.RetryAfter)
 		}
 		return slog.LevelError, "all its children stop"
 	case tree.VerdictFinish:
 		return slog.LevelDebug, "it has finished"
 	case tree.VerdictShutdown:
-		return slog.LevelWarn, fmt.Sprintf("%s ends with it", n.parent.path)
+		return slog.LevelWarn, fmt.Sprintf("%s ends with it", n.Parent().Path())
 	case tree.VerdictWait:
 		return slog.LevelWarn, "it is paused, and restarts when it is resumed"
 	}
@@ -188,11 +189,11 @@ func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
 }
 
 // describeRestartGroup says which siblings restart together with n.
-func (n *node) describeRestartGroup() string {
-	switch s := n.parent; {
-	case s.strategy == tree.OneForAll && n.hasSiblings():
+func describeRestartGroup(n *core.Child) string {
+	switch s := n.Parent(); {
+	case s.Strategy() == tree.OneForAll && n.HasSiblings():
 		return " with all its siblings"
-	case s.strategy == tree.RestForOne && n.pos+1 < len(s.children):
+	case s.Strategy() == tree.RestForOne && n != s.LastChild():
 		return " with the siblings after it"
 	}
 	return ""

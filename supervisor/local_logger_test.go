@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -230,5 +231,34 @@ func TestLogOfOddSettings(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestRestartMentionsOnlySiblingsThatAreLeft(t *testing.T) {
+	for _, c := range []struct {
+		strategy tree.Strategy
+		ids      []string
+		want     string
+	}{
+		{tree.OneForAll, []string{"a", "dropped"}, ""},
+		{tree.OneForAll, []string{"a", "dropped", "z"}, " with all its siblings"},
+		{tree.RestForOne, []string{"a", "dropped"}, ""},
+		{tree.RestForOne, []string{"a", "dropped", "z"}, " with the siblings after it"},
+	} {
+		b := New("shop").WithStrategy(c.strategy)
+		for _, id := range c.ids {
+			b.AddChild(id, ComponentFunc(func(context.Context) error { return nil }))
+		}
+		s, err := b.Build()
+		if err != nil {
+			t.Fatal(err)
+		}
+		local := newLocalTree(s)
+		if _, err := local.Step(&core.LocalDrop{Stop: tree.Stop{Path: "shop/dropped"}}, tree.Stamp{Index: 1}); err != nil {
+			t.Fatal(err)
+		}
+		if got := describeRestartGroup(local.Lookup("shop/a")); got != c.want {
+			t.Errorf("%s %q: a restarts %q, want %q", c.strategy, c.ids, got, c.want)
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -18,8 +19,8 @@ import (
 // events of the components, and carries out the orders of the tree.
 type eventLoop struct {
 	name string
-	tree *Tree
-	// children are the workers, indexed by node.ord. The entries of supervisors and of dropped children are nil.
+	tree core.Local
+	// children are the workers, indexed by Child.Slot of the core. The entries of supervisors and of dropped children are nil.
 	children []*localChild
 	sup      *Supervisor
 	handle   *Handle
@@ -47,7 +48,7 @@ type eventLoop struct {
 	retry        *time.Timer // for the time when a tree that gave up starts again
 
 	decide      func(tree.Input, tree.Stamp) ([]tree.Decision, error) // Step of the tree
-	event       resolvedEvent                                         // the event that is being handled
+	event       core.LocalEvent                                       // the event that is being handled
 	index       uint64
 	began       time.Time
 	messageTime time.Duration // when the current message was received
@@ -75,7 +76,7 @@ func newEventLoop(ctx context.Context, s *Supervisor) *eventLoop {
 	}
 	l.handle = &Handle{loop: l}
 	l.edits.shared.call = newEditCall(l.handle)
-	l.addWorkers(tree.root, s.workers)
+	l.addWorkers(tree.Root(), s.workers)
 	l.log = newEventLog(s, l.logListenerPanic)
 	l.due = make([]*localChild, 0, len(s.workers))
 	return l
@@ -89,7 +90,7 @@ func (l *eventLoop) setVerbosity(failure bool) {
 	if failure {
 		level = slog.LevelWarn
 	}
-	l.tree.rootDecisionsOnly = !l.log.hasReaders() && !l.logger.isEnabled(level)
+	l.tree.SetRootDecisionsOnly(!l.log.hasReaders() && !l.logger.isEnabled(level))
 }
 
 // fullPath returns the path of a child with the name of the supervisor in front, if that was omitted. It
@@ -97,7 +98,7 @@ func (l *eventLoop) setVerbosity(failure bool) {
 func (l *eventLoop) fullPath(path string) string {
 	l.edits.mu.RLock()
 	defer l.edits.mu.RUnlock()
-	if whole := l.name + "/" + path; l.tree.byPath[path] == nil && l.tree.byPath[whole] != nil {
+	if whole := l.name + "/" + path; l.tree.Lookup(path) == nil && l.tree.Lookup(whole) != nil {
 		return whole
 	}
 	return path
@@ -107,14 +108,14 @@ func (l *eventLoop) fullPath(path string) string {
 func (l *eventLoop) findWorker(path string) *localChild {
 	l.edits.mu.RLock()
 	defer l.edits.mu.RUnlock()
-	n := l.tree.byPath[path]
-	if n == nil || !n.isWorker() {
-		n = l.tree.byPath[l.name+"/"+path]
+	n := l.tree.Lookup(path)
+	if n == nil || !n.IsWorker() {
+		n = l.tree.Lookup(l.name + "/" + path)
 	}
 	if n == nil {
 		return nil
 	}
-	return l.children[n.ord]
+	return l.children[n.Slot()]
 }
 
 // now returns the time since the supervisor started. It is the cluster time of its tree.
@@ -263,13 +264,13 @@ func (l *eventLoop) mustStep(in tree.Input) {
 // stepTreeWithChildEvent gives the tree an event about a life. err is what the component returned, for the log. An
 // event that comes too late to matter is ignored.
 func (l *eventLoop) stepTreeWithChildEvent(c *localChild, e tree.Epoch, ev tree.ChildEvent, err error) {
-	ev.Path, ev.Epoch = c.node.path, e
+	ev.Path, ev.Epoch = c.node.Path(), e
 	l.log.logEvent(ev, err)
-	failure := ev.Type != tree.EventStarted && c.node.life.Phase != tree.PhaseStopping
+	failure := ev.Type != tree.EventStarted && c.node.Phase() != tree.PhaseStopping
 	l.setVerbosity(failure)
 	told := ev
 	told.Ordered = true // so the tree need not allow for restarts that a node made on its own
-	l.event = resolvedEvent{told, c.node}
+	l.event = core.LocalEvent{ChildEvent: told, Child: c.node}
 	ds, wrong := l.stepTree(&l.event)
 	if wrong != nil && !errors.Is(wrong, tree.ErrStale) {
 		panic(fmt.Sprintf("supervisor: %+v: %v", ev, wrong))
@@ -284,7 +285,7 @@ func (l *eventLoop) stepTreeWithChildEvent(c *localChild, e tree.Epoch, ev tree.
 // onTreeFailed is called when the outermost supervisor gives up. The tree stops all children. Then the
 // supervisor ends, unless the tree is to start again.
 func (l *eventLoop) onTreeFailed(d tree.Decision) {
-	if l.tree.spec.RetryAfter == 0 && !l.closing {
+	if l.sup.spec.RetryAfter == 0 && !l.closing {
 		l.exhaustedErr = l.exhaustedError(&d)
 		l.beginShutdown()
 	}
@@ -313,12 +314,12 @@ func (l *eventLoop) scheduleRetry() {
 // carryOutOrders carries out the orders of the tree until there are no new orders. Among simultaneous
 // orders, the stops come first, beginning with the last child. The starts follow in start order.
 func (l *eventLoop) carryOutOrders() {
-	for nodes := l.tree.takeChanged(); len(nodes) > 0; nodes = l.tree.takeChanged() {
+	for l.tree.HasChanged() {
 		due := l.due[:0]
-		for _, n := range nodes {
+		for n := range l.tree.TakeChanged() {
 			l.removals.recheck(n)
-			if n.isWorker() && n.parent != nil { // a dropped child has no parent
-				due = append(due, l.children[n.ord])
+			if n.IsWorker() && n.Parent() != nil { // a dropped child has no parent
+				due = append(due, l.children[n.Slot()])
 			}
 		}
 		if len(due) > 1 {
@@ -339,12 +340,12 @@ func (l *eventLoop) carryOutOrders() {
 // startIfOrdered starts the life that the tree has ordered for c, if its back-off has passed and no
 // goroutine of an earlier life is left. A life that must stop before it has started does not start.
 func (l *eventLoop) startIfOrdered(c *localChild) {
-	due := &c.node.life
-	if due.orderedAction() != tree.Run || due.Phase == tree.PhaseStopping || due.Epoch == c.lastStarted || c.life != nil {
+	due := c.node
+	if due.Action() != tree.Run || due.Phase() == tree.PhaseStopping || due.Epoch() == c.lastStarted || c.life != nil {
 		return
 	}
 	c.stopTimer()
-	if wait := l.timeUntil(due.NotBefore); wait > 0 {
+	if wait := l.timeUntil(due.NotBefore()); wait > 0 {
 		c.timer = time.AfterFunc(wait, func() { l.enqueueCall(func() { l.startIfOrdered(c) }) })
 		return
 	}
@@ -352,9 +353,10 @@ func (l *eventLoop) startIfOrdered(c *localChild) {
 		l.held = append(l.held, c)
 		return
 	}
-	f := &localLife{Context: l.base, child: c, epoch: due.Epoch, loop: l, isPaused: c.node.effectivePause() != nil}
+	f := &localLife{Context: l.base, child: c, epoch: due.Epoch(), loop: l, isPaused: c.node.IsPaused()}
 	f.ctx, f.cancel = context.WithCancelCause(f)
-	c.lastStarted, c.life, c.node.owesRun = f.epoch, f, false
+	c.lastStarted, c.life = f.epoch, f
+	c.node.SetOwesRun(false)
 	l.alive++
 	l.awaitHeartbeat(f)
 	if c.ready {
@@ -402,11 +404,11 @@ func (l *eventLoop) onReturned(f *localLife) {
 	l.noteStopError(f)
 	if f.endReported {
 		l.stuckCount--
-		for n := c.node; n.retired; n = n.parent {
+		for n := c.node; n.IsRetired(); n = n.Parent() {
 			l.removals.recheck(n)
 		}
-		l.log.logEvent(tree.ChildEvent{Path: c.node.path, Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, f.result.Err)
-		l.logger.logLine(slog.LevelInfo, c.node.path+" has finally returned", "child", c.node.path)
+		l.log.logEvent(tree.ChildEvent{Path: c.node.Path(), Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, f.result.Err)
+		l.logger.logLine(slog.LevelInfo, c.node.Path()+" has finally returned", "child", c.node.Path())
 		l.startIfOrdered(c)
 		return
 	}
@@ -417,7 +419,7 @@ func (l *eventLoop) onReturned(f *localLife) {
 func (l *eventLoop) stepTreeWithResult(f *localLife) {
 	c, end, wrong := f.child, f.result, f.realError()
 	ev := end.Event()
-	l.origin = inputOrigin{path: c.node.path, err: wrong.err}
+	l.origin = inputOrigin{path: c.node.Path(), err: wrong.err}
 	if f.forcedEnd != nil {
 		ev = *f.forcedEnd
 		l.origin.err = errors.Join(f.cause, wrong.err)
@@ -439,7 +441,7 @@ func (l *eventLoop) handleReportedEvent(c *localChild, ev tree.ChildEvent) {
 	case tree.EventStarted:
 		l.onStarted(f)
 	default:
-		l.cancelLife(f, &ev, errors.New(renderText(describeEnd(ev))))
+		l.cancelLife(f, &ev, errors.New(core.DescribeEnd(ev)))
 	}
 }
 
@@ -447,7 +449,7 @@ func (l *eventLoop) handleReportedEvent(c *localChild, ev tree.ChildEvent) {
 func (l *eventLoop) runningPaths() []string {
 	var paths []string
 	for _, c := range l.filterWorkers((*localChild).hasGoroutine) {
-		paths = append(paths, c.node.path)
+		paths = append(paths, c.node.Path())
 	}
 	return paths
 }

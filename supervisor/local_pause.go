@@ -5,7 +5,7 @@ package supervisor
 // followPause suspends the checks of c's life when a pause begins, and starts them again when it ends.
 func (l *eventLoop) followPause(c *localChild) {
 	f := c.life
-	if f == nil || f.cancelled || f.isPaused == (c.node.effectivePause() != nil) {
+	if f == nil || f.cancelled || f.isPaused == c.node.IsPaused() {
 		return
 	}
 	f.isPaused = !f.isPaused

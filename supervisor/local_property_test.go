@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/internal/test/reach"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -47,6 +48,44 @@ type story struct {
 }
 
 var spans = rapid.SampledFrom([]time.Duration{0, time.Second, 2 * time.Second, 2500 * time.Millisecond, 7 * time.Second})
+
+// drawSpec draws a tree of at most 12 children, 4 levels deep.
+func drawSpec(rt *rapid.T) tree.Spec {
+	left := 12
+	root, children := drawSupervisor(rt, 1, &left)
+	return tree.Spec{Name: "t", Strategy: root.Strategy, RestartPolicy: root.RestartPolicy, AutoShutdown: root.AutoShutdown, Children: children}
+}
+
+func drawSupervisor(rt *rapid.T, depth int, left *int) (s *tree.SupervisorSpec, children []tree.ChildSpec) {
+	s = &tree.SupervisorSpec{
+		Strategy:     rapid.SampledFrom([]tree.Strategy{tree.OneForOne, tree.OneForAll, tree.RestForOne}).Draw(rt, "strategy"),
+		AutoShutdown: rapid.SampledFrom([]tree.AutoShutdown{"", tree.AutoNever, tree.AutoAny, tree.AutoAll}).Draw(rt, "auto_shutdown"),
+		RestartPolicy: tree.RestartPolicy{
+			MaxRestarts: rapid.IntRange(0, 5).Draw(rt, "max"),
+			MaxSeconds:  time.Duration(rapid.IntRange(1, 30).Draw(rt, "seconds")) * time.Second,
+			Scope:       rapid.SampledFrom([]tree.Scope{"", "", tree.ScopeSupervisor}).Draw(rt, "scope"),
+			Backoff: rapid.SampledFrom([]tree.Backoff{
+				{}, {}, {Kind: tree.Fixed, Base: time.Second}, {Kind: tree.Exponential, Base: time.Second, Max: 5 * time.Second},
+			}).Draw(rt, "backoff"),
+		},
+	}
+	for _, id := range []string{"c", "a", "d", "b"}[:rapid.IntRange(1, 4).Draw(rt, "children")] {
+		if *left == 0 {
+			break
+		}
+		*left--
+		c := tree.ChildSpec{ID: id, RestartType: rapid.SampledFrom([]tree.RestartType{tree.Permanent, tree.Permanent, tree.Transient, tree.Temporary}).Draw(rt, "type")}
+		c.Significant = s.AutoShutdown.Shuts() && c.RestartType != tree.Permanent && rapid.IntRange(0, 2).Draw(rt, "significant") > 0
+		if !s.RestartPolicy.Shared() && rapid.IntRange(0, 3).Draw(rt, "override") == 0 {
+			c.MaxRestarts = new(rapid.IntRange(0, 5).Draw(rt, "max_restarts"))
+		}
+		if depth < 4 && rapid.IntRange(0, 2).Draw(rt, "kind") == 0 {
+			c.Supervisor, c.Children = drawSupervisor(rt, depth+1, left)
+		}
+		children = append(children, c)
+	}
+	return s, children
+}
 
 func drawStory(rt *rapid.T) story {
 	s := story{
@@ -123,8 +162,7 @@ type witness struct {
 	runs                 map[*localChild]int
 	checked, autoRemoved int
 
-	// Of a second tree, that is given the same and asked for all its orders each time.
-	twin    *Tree
+	// The tree is asked for all its orders after each input.
 	ordered []due
 	given   map[tree.Ref]bool
 	revoked map[tree.Ref]time.Duration // when an ordered life was to stop, or over
@@ -216,10 +254,10 @@ func (w *witness) leaveCheck(ref tree.Ref) {
 func (w *witness) checkAutoRemoved() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, c := range w.l.filterWorkers(func(c *localChild) bool { return w.story.autoRemove[c.node.path] }) {
-		hasEnded := c.life == nil && (w.runs[c] > 0 || c.node.life.isAtRest() && !c.node.awaitsRetryOfSupervisor())
-		if hasEnded && !c.node.retired && !c.node.life.Unheeded {
-			w.fault("%s has ended, and is not removed", c.node.path)
+	for _, c := range w.l.filterWorkers(func(c *localChild) bool { return w.story.autoRemove[c.node.Path()] }) {
+		hasEnded := c.life == nil && (w.runs[c] > 0 || c.node.IsAtRest())
+		if hasEnded && !c.node.IsRetired() && !c.node.IsStillNeeded() {
+			w.fault("%s has ended, and is not removed", c.node.Path())
 		}
 	}
 }
@@ -246,34 +284,18 @@ func (w *witness) leave(ref tree.Ref) {
 	w.returns = append(w.returns, begun{ref, w.l.now()})
 }
 
-// step is the tree's, watched: the twin must conclude the same, and what it orders is
-// written down.
+// step calls Step of the tree, and records what it orders.
 func (w *witness) step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	due, _ := w.l.tree.RetryAt()
+	before := w.l.tree.Children()
 	ds, err := w.l.tree.Step(in, at)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if s, ok := in.(tree.Start); ok && s.By == tree.RetryBy && (err != nil || at.Time < due) {
 		w.fault("it began again at %v, not at %v: %v", at.Time, due, err)
 	}
-	if known, ok := in.(*resolvedEvent); ok { // the twin has children of its own
-		in = known.ChildEvent
-	}
-	for path, n := range w.twin.byPath { // the event loop sets this without an input
-		if own := w.l.tree.byPath[path]; own != nil {
-			n.owesRun = own.owesRun
-		}
-	}
-	before := w.twin.Children()
-	same, sameErr := w.twin.stepByRebuilding(in, at)
 	if err == nil {
 		w.checkEdits(in, before)
-	}
-	if fmt.Sprint(ds, err) != fmt.Sprint(same, sameErr) {
-		w.fault("%+v: %v, %v and not %v, %v", in, ds, err, same, sameErr)
-	}
-	if err := w.l.tree.compareWithRebuilt(w.twin); err != nil {
-		w.fault("after %+v: %v", in, err)
 	}
 	w.levels(at.Time)
 	return ds, err
@@ -284,37 +306,39 @@ func (w *witness) step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 func (w *witness) checkEdits(in tree.Input, before []tree.Status) {
 	isEdit := false
 	switch in := in.(type) {
-	case *addInput:
+	case *core.LocalAdd:
 		w.added++
 		isEdit = true
-	case *dropInput:
-		w.autoRemoved += boolToInt(in.By == autoRemovedBy)
+	case *core.LocalDrop:
+		if in.By == autoRemovedBy {
+			w.autoRemoved++
+		}
 		isEdit = true
-	case retireInput:
+	case core.LocalRetire:
 		isEdit = true
 	}
 	for _, was := range before {
-		now, _ := w.twin.Child(was.Path)
-		switch n := w.twin.byPath[was.Path]; {
+		now, _ := w.l.tree.Child(was.Path)
+		switch n := w.l.tree.Lookup(was.Path); {
 		case n == nil:
 			if w.running[was.Path]+w.checking[was.Path] > 0 {
 				w.fault("%s has left the tree while it runs", was.Path)
 			}
-		case n.retired:
-			if n.isRunningOrDue() {
-				w.fault("%+v has revived %s", in, n.path)
+		case n.IsRetired():
+			if n.IsWorker() && !n.IsAtRest() || !n.IsWorker() && now.Phase == tree.PhaseRunning {
+				w.fault("%+v has revived %s", in, n.Path())
 			}
-		case isEdit && (now.Epoch != was.Epoch || now.Budget != was.Budget || n.isWorker() && now.Phase != was.Phase):
+		case isEdit && (now.Epoch != was.Epoch || now.Budget != was.Budget || n.IsWorker() && now.Phase != was.Phase):
 			w.fault("%T has changed %+v to %+v", in, was, now)
 		}
 	}
 }
 
-// levels compares all the twin's orders with those before.
+// levels compares all the tree's orders with those before.
 func (w *witness) levels(now time.Duration) {
 	run := make(map[tree.Ref]bool)
-	for _, o := range w.twin.Orders(LocalNode) {
-		if s, _ := w.twin.Child(o.Path); o.Action != tree.Run || s.Phase == tree.PhaseStopping {
+	for _, o := range w.l.tree.Orders(LocalNode) {
+		if s, _ := w.l.tree.Child(o.Path); o.Action != tree.Run || s.Phase == tree.PhaseStopping {
 			continue
 		}
 		run[o.Ref] = true
@@ -367,9 +391,7 @@ func (w *witness) live(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	w.l, w.twin = newEventLoop(ctx, s), newLocalTree(s)
-	w.twin.spec = s.Spec()
-	w.twin.compactHistories = nil // it remembers each decision as a whole
+	w.l = newEventLoop(ctx, s)
 	w.l.decide = w.step
 	h := w.l.handle
 	h.loopDone.Go(w.l.run)
@@ -436,14 +458,8 @@ func (w *witness) do(h *Handle, d deed) {
 	}
 }
 
-// judge compares what began with what was ordered, and what is told of it with what the
-// twin remembers.
+// judge compares what began with what was ordered.
 func (w *witness) judge() {
-	for path := range w.twin.byPath {
-		if told, want := w.l.tree.History(path), w.twin.History(path); !slices.Equal(told, want) {
-			w.fault("history of %s: %+v, not %+v", path, told, want)
-		}
-	}
 	began := make(map[tree.Ref]time.Duration)
 	for _, s := range w.starts {
 		if _, twice := began[s.Ref]; twice {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -48,7 +49,7 @@ func (l *eventLoop) answerReadyWaiters() {
 	switch _, again := l.tree.RetryAt(); {
 	case l.closing:
 		answer = cmp.Or(l.finalError(), ErrStopped)
-	case l.tree.root.unsettled > l.tree.library.retiredUnsettled || again:
+	case !l.tree.IsSettled() || again:
 		return
 	case len(l.workersNotUp()) > 0:
 		answer = l.notUpError(nil)
@@ -62,7 +63,7 @@ func (l *eventLoop) answerReadyWaiters() {
 // workersNotUp lists the workers that neither run nor have finished, except those that are being removed.
 func (l *eventLoop) workersNotUp() []*localChild {
 	return l.filterWorkers(func(c *localChild) bool {
-		return !c.node.retired && c.node.life.Phase != tree.PhaseRunning && c.node.life.Phase != tree.PhaseFinished
+		return !c.node.IsRetired() && c.node.Phase() != tree.PhaseRunning && c.node.Phase() != tree.PhaseFinished
 	})
 }
 
@@ -70,7 +71,7 @@ func (l *eventLoop) workersNotUp() []*localChild {
 func (l *eventLoop) notUpError(why error) error {
 	var names []string
 	for _, c := range l.workersNotUp() {
-		s, _ := l.childStatus(c.node.path)
+		s, _ := l.childStatus(c.node.Path())
 		names = append(names, fmt.Sprintf("%s is %s (%s)", s.Path, s.Phase, s.Reason))
 	}
 	what := l.name + " is not up: "
@@ -88,16 +89,16 @@ func (l *eventLoop) warnNotReady(f *localLife) {
 	if !f.isCurrent() || f.cancelled || f.up.Load() {
 		return
 	}
-	path := f.child.node.path
+	path := f.child.node.Path()
 	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s is not up after %s: it has not called supervisor.Ready%s",
 		path, formatDuration(slowStart), l.describeWaitingChildren(f.child.node)), "child", path)
 }
 
 // describeWaitingChildren says how many children cannot start until n is up.
-func (l *eventLoop) describeWaitingChildren(n *node) string {
+func (l *eventLoop) describeWaitingChildren(n *core.Child) string {
 	waiting := 0
-	for _, x := range l.tree.root.workersInSubtree() {
-		if x.awaitsOrder() && n.mustBeUpBefore(x) {
+	for _, c := range l.children {
+		if c != nil && c.node.WaitsFor(n) {
 			waiting++
 		}
 	}

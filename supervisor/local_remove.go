@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file removes children from a running supervisor. library_edits.go is the core's part.
+// This file removes children from a running supervisor. core/library_edits.go is the core's part.
 
 // Remove stops a child for good, and waits until it has left the tree. That happens when its component has
 // returned or, for a supervisor or replicas, all its components. Until then its id stays taken, however long
@@ -30,7 +31,7 @@ func (h *Handle) Remove(ctx context.Context, path string) error {
 
 // removal is a child that leaves the tree once its goroutines have returned.
 type removal struct {
-	node  *node
+	node  *core.Child
 	by    string
 	index uint64      // of the input that began it, so a child comes before any supervisor above it
 	calls []*editCall // that wait for it
@@ -38,14 +39,14 @@ type removal struct {
 
 // removals are the removals that are under way in an event loop.
 type removals struct {
-	byNode map[*node]*removal
+	byNode map[*core.Child]*removal
 	// mayBeOver lists the removals that finishRemovals must look at, so that it need not look at all of them.
 	mayBeOver []*removal
 }
 
 // recheck makes finishRemovals look at the removal of n, if there is one and nothing at or below n is stopping.
-func (all *removals) recheck(n *node) {
-	if !n.retired || n.ending > 0 {
+func (all *removals) recheck(n *core.Child) {
+	if !n.IsRetired() || n.IsStopping() {
 		return
 	}
 	if r := all.byNode[n]; r != nil {
@@ -58,10 +59,10 @@ func (l *eventLoop) onRemoveCall(call *editCall) {
 	switch n, err := l.findForEdit(call.path); {
 	case err != nil:
 		call.answer(err)
-	case n.parent == nil:
-		call.answer(fmt.Errorf("%w: cannot remove %s: it is the outermost supervisor; use Handle.Stop", tree.ErrRefused, n.path))
-	case n.instanceParentPath() != "":
-		call.answer(fmt.Errorf("%w: cannot remove %s: it is a replica; remove %s as a whole", tree.ErrRefused, n.path, n.parent.path))
+	case n.Parent() == nil:
+		call.answer(fmt.Errorf("%w: cannot remove %s: it is the outermost supervisor; use Handle.Stop", tree.ErrRefused, n.Path()))
+	case n.IsReplica():
+		call.answer(fmt.Errorf("%w: cannot remove %s: it is a replica; remove %s as a whole", tree.ErrRefused, n.Path(), n.Parent().Path()))
 	default:
 		call.awaited = l.beginRemoval(n, removedBy)
 		call.awaited.calls = append(call.awaited.calls, call)
@@ -69,17 +70,17 @@ func (l *eventLoop) onRemoveCall(call *editCall) {
 }
 
 // beginRemoval stops n for good. If a removal already includes n, it returns that removal.
-func (l *eventLoop) beginRemoval(n *node, by string) *removal {
-	for x := n; x.retired; x = x.parent {
+func (l *eventLoop) beginRemoval(n *core.Child, by string) *removal {
+	for x := n; x.IsRetired(); x = x.Parent() {
 		if r := l.removals.byNode[x]; r != nil {
 			return r
 		}
 	}
 	l.origin = inputOrigin{why: "asked by " + by}
-	l.mustStep(retireInput{tree.Stop{Path: n.path, By: by}})
+	l.mustStep(core.LocalRetire{Stop: tree.Stop{Path: n.Path(), By: by}})
 	r := &removal{node: n, by: by, index: l.index}
 	if l.removals.byNode == nil {
-		l.removals.byNode = make(map[*node]*removal)
+		l.removals.byNode = make(map[*core.Child]*removal)
 	}
 	l.removals.byNode[n] = r
 	l.removals.recheck(n)
@@ -90,25 +91,16 @@ func (l *eventLoop) beginRemoval(n *node, by string) *removal {
 // the orders for c are carried out, since the tree may have ordered another run.
 func (l *eventLoop) autoRemoveIfEnded(c *localChild) {
 	n := c.node
-	if !c.autoRemove || n.retired || c.life != nil && c.life.isCurrent() {
+	if !c.autoRemove || n.IsRetired() || c.life != nil && c.life.isCurrent() {
 		return
 	}
 	switch {
-	case n.owesRun && !n.life.isAtRest():
-	case n.awaitsRetryOfSupervisor():
-	case n.life.Unheeded: // it stays until the resume, when its supervisor may end with it
-	case c.life == nil && n.life.isSettled():
+	case n.IsStillNeeded():
+	case c.life == nil && n.IsSettled():
 		l.dropChild(n, autoRemovedBy)
 	default:
 		l.beginRemoval(n, autoRemovedBy)
 	}
-}
-
-// awaitsRetryOfSupervisor reports whether n has not run because its supervisor has given up. It runs if that supervisor
-// starts again.
-func (n *node) awaitsRetryOfSupervisor() bool {
-	l := &n.life
-	return n.owesRun && (l.Phase == tree.PhaseFailed || l.Phase == tree.PhaseStopping && l.Then == tree.PhaseFailed)
 }
 
 // finishRemovals drops the removed children whose goroutines have all returned, the oldest removal first.
@@ -132,21 +124,21 @@ func (l *eventLoop) finishRemovals() {
 }
 
 // hasStuckComponent reports whether a goroutine still runs at or below n, which the tree counts as stopped.
-func (l *eventLoop) hasStuckComponent(n *node) bool {
-	if l.stuckCount == 0 || isGap(n) {
-		return false
+func (l *eventLoop) hasStuckComponent(n *core.Child) (found bool) {
+	if l.stuckCount > 0 {
+		n.Walk(func(x *core.Child) { found = found || l.children[x.Slot()].hasGoroutine() })
 	}
-	return l.children[n.ord].hasGoroutine() || slices.ContainsFunc(n.children, l.hasStuckComponent)
+	return found
 }
 
 // dropChild takes n out of the tree. No goroutine may be left at or below n.
-func (l *eventLoop) dropChild(n *node, by string) {
+func (l *eventLoop) dropChild(n *core.Child, by string) {
 	l.edits.mu.Lock()
 	defer l.edits.mu.Unlock()
-	n.walk(func(x *node) { l.children[x.ord] = nil })
-	l.edits.drop = dropInput{tree.Stop{Path: n.path, By: by}}
+	n.Walk(func(x *core.Child) { l.children[x.Slot()] = nil })
+	l.edits.drop = core.LocalDrop{Stop: tree.Stop{Path: n.Path(), By: by}}
 	l.mustStep(&l.edits.drop)
-	if !n.isWorker() {
-		l.log.removeListeners(n.path)
+	if !n.IsWorker() {
+		l.log.removeListeners(n.Path())
 	}
 }

@@ -2,9 +2,11 @@ package supervisor
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sync"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -56,23 +58,29 @@ func (s *Supervisor) addChildren(children []addedChild) error {
 	return nil
 }
 
-// eachChildSpec visits each child with its spec from specs, which it may share with other children.
-func (s *Supervisor) eachChildSpec(specs []tree.ChildSpec, visit func(id string, c *tree.ChildSpec)) {
-	own := -1
-	for i, a := range s.children {
-		own += boolToInt(!s.sharesPreviousSpec(i))
-		visit(a.id, &specs[own])
+// childSpecs yields the id of each child with its spec from specs, which it may share with other children.
+func (s *Supervisor) childSpecs(specs []tree.ChildSpec) iter.Seq2[string, *tree.ChildSpec] {
+	return func(yield func(string, *tree.ChildSpec) bool) {
+		own := -1
+		for i, a := range s.children {
+			if !s.sharesPreviousSpec(i) {
+				own++
+			}
+			if !yield(a.id, &specs[own]) {
+				return
+			}
+		}
 	}
 }
 
 func (s *Supervisor) buildFullSpec() tree.Spec {
 	whole := s.spec
 	whole.Children = make([]tree.ChildSpec, 0, len(s.children))
-	s.eachChildSpec(s.spec.Children, func(id string, c *tree.ChildSpec) {
+	for id, c := range s.childSpecs(s.spec.Children) {
 		own := *c
 		own.ID = id
 		whole.Children = append(whole.Children, own)
-	})
+	}
 	return whole
 }
 
@@ -96,13 +104,6 @@ func (s *Supervisor) validate() error {
 }
 
 // newLocalTree makes the tree of a supervisor in a process.
-func newLocalTree(s *Supervisor) *Tree {
-	t, size := newEmptyTree(s.spec), 1+s.countChildren()
-	t.host, t.preallocated, t.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
-	t.compactHistories, t.orderQueue, t.changed = make([]compactHistory, size), make([]*node, 0, size), make([]*node, 0, size)
-	root := t.buildSubtree(s.spec.Name, nil, nil, nil)
-	root.children = make([]*node, 0, len(s.children))
-	s.eachChildSpec(tree.Shape{}.Outline(s.spec).Children, func(id string, c *tree.ChildSpec) { t.buildChild(root, root.path+"/"+id, c) })
-	t.setRoot(root)
-	return t
+func newLocalTree(s *Supervisor) core.Local {
+	return core.NewLocal(s.spec, s.countChildren(), s.childSpecs(tree.Shape{}.Outline(s.spec).Children))
 }

@@ -54,7 +54,7 @@ func outcomeOf(b *Builder) []any {
 	if err != nil {
 		return []any{err.Error()}
 	}
-	core := newLocalTree(s)
-	ds, err := core.Step(tree.Start{Path: "shop"}, tree.Stamp{Index: 1})
-	return []any{s.Spec(), len(s.workers), core.Children(), ds, err}
+	local := newLocalTree(s)
+	ds, err := local.Step(tree.Start{Path: "shop"}, tree.Stamp{Index: 1})
+	return []any{s.Spec(), len(s.workers), local.Children(), ds, err}
 }

@@ -131,12 +131,12 @@ func (l *eventLoop) stopTimeoutError(prefix string, why error) error {
 
 // stopIfOrdered stops c's life if the tree has ordered that.
 func (l *eventLoop) stopIfOrdered(c *localChild) {
-	switch over := &c.node.life; {
-	case over.orderedAction() != tree.Halt:
-	case over.Epoch != c.lastStarted:
+	switch over := c.node; {
+	case over.Action() != tree.Halt:
+	case over.Epoch() != c.lastStarted:
 		c.stopTimer()
-		c.lastStarted = over.Epoch
-		l.stepTreeWithChildEvent(c, over.Epoch, tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
+		c.lastStarted = over.Epoch()
+		l.stepTreeWithChildEvent(c, over.Epoch(), tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
 	case c.life != nil:
 		l.cancelAsOrdered(c.life)
 	}
@@ -146,7 +146,7 @@ func (l *eventLoop) stopIfOrdered(c *localChild) {
 func (l *eventLoop) cancelAsOrdered(f *localLife) {
 	if f.isCurrent() {
 		f.ordered = true
-		l.cancelLife(f, nil, l.stopCauses.byEpoch[f.child.node.life.Next])
+		l.cancelLife(f, nil, l.stopCauses.byEpoch[f.child.node.StoppedIn()])
 	}
 }
 
@@ -199,15 +199,15 @@ func (l *eventLoop) onGraceOver(f *localLife) {
 	if l.stopDeadline > 0 && l.now() >= l.stopDeadline { // the supervisor's stop deadline shortened the grace period
 		took = l.now() - f.cancelledAt
 	}
-	subject, who := "it", f.child.node.path
+	subject, who := "it", f.child.node.Path()
 	if f.waitsOnlyForCheck() {
 		subject, who = "its check", "the check of "+who
 	}
 	detail := fmt.Sprintf("%s did not return within its grace of %v", subject, took)
-	l.log.logEvent(tree.ChildEvent{Path: f.child.node.path, Epoch: f.epoch, Type: EventStuck,
+	l.log.logEvent(tree.ChildEvent{Path: f.child.node.Path(), Epoch: f.epoch, Type: EventStuck,
 		Detail: detail + "; its restart, and the children that start after it, wait until it returns"}, nil)
 	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s was told to stop and has not returned after %s: waiting for it",
-		who, formatDuration(took)), "child", f.child.node.path)
+		who, formatDuration(took)), "child", f.child.node.Path())
 	if f.waitsOnlyForCheck() {
 		l.stepTreeWithResult(f)
 		return
@@ -216,6 +216,6 @@ func (l *eventLoop) onGraceOver(f *localLife) {
 	if end == nil {
 		end = &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: detail, Ordered: f.ordered}
 	}
-	l.origin = inputOrigin{path: f.child.node.path, why: end.Detail, err: f.cause}
+	l.origin = inputOrigin{path: f.child.node.Path(), why: end.Detail, err: f.cause}
 	l.stepTreeWithChildEvent(f.child, f.epoch, *end, nil)
 }

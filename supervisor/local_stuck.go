@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -17,33 +18,23 @@ func (l *eventLoop) stuckChildren() []*localChild {
 		return nil
 	}
 	return l.filterWorkers(func(c *localChild) bool {
-		return c.life != nil && c.life.endReported && c.node.life.Phase == tree.PhaseStarting
+		return c.life != nil && c.life.endReported && c.node.Phase() == tree.PhaseStarting
 	})
 }
 
 // describeWaitForStuck says which of the stuck children n waits for. It returns "" if n waits for none.
-func (n *node) describeWaitForStuck(stuck []*localChild) string {
+func describeWaitForStuck(n *core.Child, stuck []*localChild) string {
 	for _, c := range stuck {
-		who := c.node.path
+		who := c.node.Path()
 		switch {
 		case c.node == n:
 			who = "its previous run"
-		case !n.awaitsOrder() || n.life.Phase != tree.PhaseStarting || !c.node.mustBeUpBefore(n):
+		case n.Phase() != tree.PhaseStarting || !n.WaitsFor(c.node):
 			continue
 		}
-		return fmt.Sprintf("%s waits until %s has returned, which it did not within its grace of %v", n.path, who, c.grace)
+		return fmt.Sprintf("%s waits until %s has returned, which it did not within its grace of %v", n.Path(), who, c.grace)
 	}
 	return ""
-}
-
-// mustBeUpBefore reports whether m must wait until n is up.
-func (n *node) mustBeUpBefore(m *node) bool {
-	for ; m.parent != nil; m = m.parent {
-		if compareStartOrder(m.parent, n) < 0 { // this supervisor is above both
-			return compareStartOrder(n, m) < 0 && m.parent.strategy.Ordered()
-		}
-	}
-	return false
 }
 
 // childStatuses returns the status of every child. If a child waits for a stuck component, its Reason
@@ -51,7 +42,7 @@ func (n *node) mustBeUpBefore(m *node) bool {
 func (l *eventLoop) childStatuses() []tree.Status {
 	all, stuck := l.tree.Children(), l.stuckChildren()
 	for i := range all {
-		all[i].Reason = cmp.Or(l.tree.byPath[all[i].Path].describeWaitForStuck(stuck), all[i].Reason)
+		all[i].Reason = cmp.Or(describeWaitForStuck(l.tree.Lookup(all[i].Path), stuck), all[i].Reason)
 	}
 	return all
 }
@@ -60,7 +51,7 @@ func (l *eventLoop) childStatuses() []tree.Status {
 func (l *eventLoop) childStatus(path string) (tree.Status, bool) {
 	s, ok := l.tree.Child(path)
 	if ok {
-		s.Reason = cmp.Or(l.tree.byPath[path].describeWaitForStuck(l.stuckChildren()), s.Reason)
+		s.Reason = cmp.Or(describeWaitForStuck(l.tree.Lookup(path), l.stuckChildren()), s.Reason)
 	}
 	return s, ok
 }
@@ -69,11 +60,11 @@ func (l *eventLoop) childStatus(path string) (tree.Status, bool) {
 // decision says so.
 func (l *eventLoop) childHistory(path string) []tree.Decision {
 	ds := l.tree.History(path)
-	if n := l.tree.byPath[path]; n != nil {
-		if why := n.describeWaitForStuck(l.stuckChildren()); why != "" {
+	if n := l.tree.Lookup(path); n != nil {
+		if why := describeWaitForStuck(n, l.stuckChildren()); why != "" {
 			ds = append(ds, tree.Decision{
-				Stamp: tree.Stamp{Index: l.index, Time: l.messageTime}, Path: path, Verdict: tree.VerdictWait, Epoch: n.life.Epoch, Node: LocalNode,
-				Before: n.restartBudget(), After: n.restartBudget(), Sentence: why,
+				Stamp: tree.Stamp{Index: l.index, Time: l.messageTime}, Path: path, Verdict: tree.VerdictWait, Epoch: n.Epoch(), Node: LocalNode,
+				Before: n.Budget(), After: n.Budget(), Sentence: why,
 			})
 		}
 	}

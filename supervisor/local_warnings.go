@@ -30,7 +30,7 @@ func (l *eventLoop) warnAboutSettings() {
 // warnAboutGrace logs that the grace period of c lacks a unit. c may be nil.
 func (l *eventLoop) warnAboutGrace(c *localChild) {
 	if c != nil && c.grace < time.Microsecond {
-		l.warnMissingUnit(c.node.path, "Grace", c.grace)
+		l.warnMissingUnit(c.node.Path(), "Grace", c.grace)
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -92,7 +92,7 @@ func isFreshStart(d *tree.Decision) bool {
 	return false
 }
 
-func (w *treeWalk) summarizeCrashes(c supervisor.Inspected, in supervisorScope) (r crashRecord) {
+func (w *treeWalk) summarizeCrashes(c core.Inspected, in supervisorScope) (r crashRecord) {
 	ds, from := w.decisionHistory(c), in.reset
 	for i := range ds {
 		if isFreshStart(&ds[i]) {
@@ -151,7 +151,7 @@ func consecutiveCrashes(newestFirst []tree.Decision, maxRun time.Duration) (s cr
 
 // crashesInRestartWindow is like consecutiveCrashes, but uses the restart window, which has exact times.
 // whole is true if the window includes the start of the series.
-func crashesInRestartWindow(c supervisor.Inspected, newest tree.Decision) (s crashSeries, whole bool) {
+func crashesInRestartWindow(c core.Inspected, newest tree.Decision) (s crashSeries, whole bool) {
 	gap := shortRun + newest.Delay
 	s.first, s.last = newest.Time, newest.Time
 	for _, at := range slices.Backward(c.Charges()) {
@@ -164,7 +164,7 @@ func crashesInRestartWindow(c supervisor.Inspected, newest tree.Decision) (s cra
 }
 
 // mayHaveCrashed is a cheap test that avoids reading the history of most children.
-func (w *treeWalk) mayHaveCrashed(c supervisor.Inspected) bool {
+func (w *treeWalk) mayHaveCrashed(c core.Inspected) bool {
 	if charges := c.Charges(); len(charges) > 0 && (w.now-charges[len(charges)-1] < recentWindow || isNearRestartLimit(c.Budget(w.now))) {
 		return true
 	}
@@ -172,7 +172,7 @@ func (w *treeWalk) mayHaveCrashed(c supervisor.Inspected) bool {
 }
 
 // isStartedAfterFailure reports whether a failure may be the reason for a worker's current run.
-func isStartedAfterFailure(c supervisor.Inspected) bool {
+func isStartedAfterFailure(c core.Inspected) bool {
 	switch c.StartReason() {
 	case tree.CauseCrash, tree.CauseOOM, tree.CauseEscalation, tree.CauseRetry, "move":
 		return true
@@ -186,7 +186,7 @@ func isNearRestartLimit(b tree.Budget) bool {
 
 // checkCrashes adds a worker to the worst finding that describes its crashes. It returns nil if there is
 // nothing to report.
-func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *finding {
+func (w *treeWalk) checkCrashes(c core.Inspected, in supervisorScope) *finding {
 	if c.Spec().Job != nil {
 		return nil
 	}
@@ -279,7 +279,7 @@ func (r *crashRecord) classify(quiet time.Duration, budget tree.Budget) crashVer
 
 // checkSupervisorRestarts reports a supervisor that is near its own restart limit, although nothing is
 // wrong below it now.
-func (w *treeWalk) checkSupervisorRestarts(c supervisor.Inspected) {
+func (w *treeWalk) checkSupervisorRestarts(c core.Inspected) {
 	if !isNearRestartLimit(c.Budget(w.now)) {
 		return
 	}

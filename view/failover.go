@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -26,7 +26,7 @@ type size struct{ cpu, memory int64 }
 type reservationCounts map[size]int64
 
 // recordReservation records what a running worker would reserve on another node.
-func (s *survey) recordReservation(c supervisor.Inspected) {
+func (s *survey) recordReservation(c core.Inspected) {
 	spec := c.Spec()
 	if c.PerNode() || spec.Job != nil {
 		return

@@ -2,14 +2,14 @@ package view
 
 import (
 	"github.com/selfware/selfware/internal/base/paths"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file finds what has failed permanently: trees and children.
 
 // findCulprit follows a decision about a supervisor down to the worker whose exit caused it.
-func (w *treeWalk) findCulprit(d tree.Decision) (supervisor.Inspected, tree.Decision, bool) {
+func (w *treeWalk) findCulprit(d tree.Decision) (core.Inspected, tree.Decision, bool) {
 	for d.Cause.Path != d.Path && paths.IsWithin(d.Cause.Path, d.Path) {
 		c, ok := w.t.Find(d.Cause.Path)
 		if !ok {
@@ -20,7 +20,7 @@ func (w *treeWalk) findCulprit(d tree.Decision) (supervisor.Inspected, tree.Deci
 			return c, d, d.Verdict != ""
 		}
 	}
-	return supervisor.Inspected{}, d, false
+	return core.Inspected{}, d, false
 }
 
 // StoppedSince is the prefix of the results of StoppedBy.
@@ -28,7 +28,7 @@ const StoppedSince = "stopped since "
 
 // StoppedBy explains a child that is down only because a supervisor above it has given up. For any other
 // child it returns "". The sentence may contain node ids.
-func StoppedBy(t *supervisor.Tree, path string) string {
+func StoppedBy(t *core.Tree, path string) string {
 	w := treeWalk{survey: new(survey), t: t}
 	c, ok := t.Find(path)
 	if !ok || c.Worker() && !c.Wanted() {
@@ -53,7 +53,7 @@ func StoppedBy(t *supervisor.Tree, path string) string {
 }
 
 // reportFailedSupervisor reports a tree or a supervisor that has given up, with all workers below it.
-func (w *treeWalk) reportFailedSupervisor(c supervisor.Inspected, in supervisorScope) {
+func (w *treeWalk) reportFailedSupervisor(c core.Inspected, in supervisorScope) {
 	f := in.retry
 	if f == nil || f.Path != c.Path() {
 		f = w.reportFinalFailure(c)
@@ -67,7 +67,7 @@ func (w *treeWalk) reportFailedSupervisor(c supervisor.Inspected, in supervisorS
 }
 
 // reportFinalFailure reports a tree or a supervisor that has given up and is not retried.
-func (w *treeWalk) reportFinalFailure(c supervisor.Inspected) *finding {
+func (w *treeWalk) reportFinalFailure(c core.Inspected) *finding {
 	path, kind := c.Path(), ChildFailed
 	if path == w.name {
 		kind = TreeFailed
@@ -83,7 +83,7 @@ func (w *treeWalk) reportFinalFailure(c supervisor.Inspected) *finding {
 	})
 }
 
-func (w *treeWalk) reportFailedWorker(c supervisor.Inspected) *finding {
+func (w *treeWalk) reportFailedWorker(c core.Inspected) *finding {
 	path := c.Path()
 	if f := w.failedChanges[path]; f != nil {
 		return f

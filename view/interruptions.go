@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -16,7 +16,7 @@ import (
 
 // checkInterruptions reports a running worker that has lost two runs on one node, or three on any nodes, within a day.
 // Workers that lost their runs on the same nodes share one finding. It returns nil if there is nothing to report.
-func (w *treeWalk) checkInterruptions(c supervisor.Inspected, in supervisorScope) *finding {
+func (w *treeWalk) checkInterruptions(c core.Inspected, in supervisorScope) *finding {
 	if w.now-c.Since() >= recentWindow || !strings.HasPrefix(string(c.StartReason()), string(tree.CauseNodeLost)) {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (w *treeWalk) checkInterruptions(c supervisor.Inspected, in supervisorScope
 
 // listLostRuns returns the decisions with which a lost node or lease has ended a run that was up, newest first. A node
 // that was stopped or removed on purpose does not count.
-func (w *treeWalk) listLostRuns(c supervisor.Inspected, in supervisorScope) (losses []tree.Decision) {
+func (w *treeWalk) listLostRuns(c core.Inspected, in supervisorScope) (losses []tree.Decision) {
 	from := max(in.reset, w.lastDecision(c, tree.VerdictReset).Time, w.now-forgottenAfter)
 	wasUp, planned := false, 0
 	for _, d := range w.decisionHistory(c) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -41,7 +41,7 @@ type jobRuns struct {
 	longest     time.Duration
 }
 
-func summarizeRuns(j supervisor.Job) (r jobRuns) {
+func summarizeRuns(j core.Job) (r jobRuns) {
 	r.all = j.Runs(recentRuns)
 	for _, run := range r.all {
 		switch run.Status {
@@ -60,7 +60,7 @@ func summarizeRuns(j supervisor.Job) (r jobRuns) {
 
 // checkJob reports a job that needs attention. A failed or overdue job is listed until a run succeeds or
 // the job is reset.
-func (w *treeWalk) checkJob(c supervisor.Inspected, in supervisorScope) {
+func (w *treeWalk) checkJob(c core.Inspected, in supervisorScope) {
 	j, ok := w.t.Job(c.Path())
 	if !ok || !j.Active() {
 		return
@@ -101,7 +101,7 @@ func wasReplaced(r tree.JobRun, runs []tree.JobRun) bool {
 }
 
 // checkStuckRun reports a run that takes much longer than the schedule or the earlier runs suggest.
-func (w *treeWalk) checkStuckRun(c supervisor.Inspected, j supervisor.Job, runs jobRuns) {
+func (w *treeWalk) checkStuckRun(c core.Inspected, j core.Job, runs jobRuns) {
 	run, timer := runs.current, j.Timer()
 	if run == nil || run.Status != tree.RunRunning || c.Phase() == tree.PhaseStopping || w.absent[c.Node()] != nil {
 		return
@@ -131,7 +131,7 @@ func (w *treeWalk) checkStuckRun(c supervisor.Inspected, j supervisor.Job, runs 
 	})
 }
 
-func (w *treeWalk) reportOverdueJob(c supervisor.Inspected, since tree.WallTime, what, cause string, fix Remedy) {
+func (w *treeWalk) reportOverdueJob(c core.Inspected, since tree.WallTime, what, cause string, fix Remedy) {
 	path := c.Path()
 	w.addFinding(JobOverdue, path, Watch, 0, func(f *finding) {
 		f.Path, f.Since, f.Headline, f.Cause, f.Affects = path, since.Time(), path+" "+what, cause, []string{path}
@@ -141,7 +141,7 @@ func (w *treeWalk) reportOverdueJob(c supervisor.Inspected, since tree.WallTime,
 
 // reportFailedJob reports the runs of a job that have failed in a row. runs has the newest first. idle
 // says that no run is in progress, so that run-job would not be refused.
-func (w *treeWalk) reportFailedJob(c supervisor.Inspected, runs []tree.JobRun, idle bool) {
+func (w *treeWalk) reportFailedJob(c core.Inspected, runs []tree.JobRun, idle bool) {
 	path, severity, which := c.Path(), Watch, "the last run"
 	if len(runs) > 1 {
 		which = fmt.Sprintf("the last %d runs", len(runs))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -32,7 +32,7 @@ func (l *livenessSurvey) addNotice(n notice.Notice) {
 }
 
 // detailOf returns what a notice of this kind says about the current run of c, or "".
-func (l *livenessSurvey) detailOf(c supervisor.Inspected, kind notice.Kind) string {
+func (l *livenessSurvey) detailOf(c core.Inspected, kind notice.Kind) string {
 	if n := l.notices[c.Path()]; n.Kind == kind && n.Epoch == uint64(c.Epoch()) {
 		return n.Detail
 	}
@@ -40,7 +40,7 @@ func (l *livenessSurvey) detailOf(c supervisor.Inspected, kind notice.Kind) stri
 }
 
 // isAboutEarlierRun reports whether the node's last report is about an unhealthy run of c that has been replaced since.
-func (l *livenessSurvey) isAboutEarlierRun(c supervisor.Inspected) bool {
+func (l *livenessSurvey) isAboutEarlierRun(c core.Inspected) bool {
 	n := l.notices[c.Path()]
 	return n.Kind == notice.Unhealthy && n.Epoch != uint64(c.Epoch())
 }
@@ -48,7 +48,7 @@ func (l *livenessSurvey) isAboutEarlierRun(c supervisor.Inspected) bool {
 // whyUnhealthy returns why the node of c is stopping it for its health, or "", and since when c has not been ready. The
 // history has that at once. It does not have it if the check fails after the cluster has decided on a stop,
 // so the node's notice counts too.
-func (w *treeWalk) whyUnhealthy(c supervisor.Inspected) (reason string, since time.Duration) {
+func (w *treeWalk) whyUnhealthy(c core.Inspected) (reason string, since time.Duration) {
 	report, _ := w.whyNotServing(c)
 	since = w.now - report.NotReadyFor
 	if report.NotReady != "" || c.Phase() == tree.PhaseStopping {
@@ -66,7 +66,7 @@ func (w *treeWalk) whyUnhealthy(c supervisor.Inspected) (reason string, since ti
 
 // checkUnhealthy reports a worker that is being stopped for its health and has not exited yet. It returns nil for other
 // workers. A failed readiness check of the same child is the same problem, so that it is not notified twice.
-func (w *treeWalk) checkUnhealthy(c supervisor.Inspected) *finding {
+func (w *treeWalk) checkUnhealthy(c core.Inspected) *finding {
 	reason, since := w.whyUnhealthy(c)
 	if reason == "" {
 		return nil
@@ -91,7 +91,7 @@ func (w *treeWalk) checkUnhealthy(c supervisor.Inspected) *finding {
 }
 
 // describeUnhealthy makes c the cause of a finding, in place of any instance that only fails its readiness check.
-func (w *treeWalk) describeUnhealthy(c supervisor.Inspected, reason string, f *finding) {
+func (w *treeWalk) describeUnhealthy(c core.Inspected, reason string, f *finding) {
 	f.Culprit, f.Node, f.first = c.Path(), c.Node(), c.Path()
 	f.singular, f.plural = "is unhealthy, and has not exited yet", "are not ready"
 	if w.isOutOfService(c) {
@@ -111,7 +111,7 @@ func (w *treeWalk) describeUnhealthy(c supervisor.Inspected, reason string, f *f
 
 // checkLivenessWarning reports a running worker that fails a liveness check with the severity warning, or during
 // a pause.
-func (w *treeWalk) checkLivenessWarning(c supervisor.Inspected) {
+func (w *treeWalk) checkLivenessWarning(c core.Inspected) {
 	result := w.liveness.detailOf(c, notice.LivenessFailing)
 	if result == "" {
 		return

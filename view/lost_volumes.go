@@ -9,14 +9,14 @@ import (
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/status/mirror/status"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // This file finds workers that wait for volumes whose node is lost or not in the cluster.
 
 // checkVolumeHome reports a volume that a pending worker needs, and whose node is lost or not in the cluster. The finding
 // also covers the worker's other volumes on that node.
-func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.Status) *finding {
+func (w *treeWalk) checkVolumeHome(c core.Inspected, volume volumestatus.Status) *finding {
 	mayReturn := volume.Availability != volumestatus.HomeGone
 	if mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader) {
 		return nil
@@ -43,7 +43,7 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 }
 
 // describeLostVolumes sets the headline, the cause and the remedies of a finding about f.volumes, which c waits for.
-func (w *treeWalk) describeLostVolumes(f *finding, c supervisor.Inspected) {
+func (w *treeWalk) describeLostVolumes(f *finding, c core.Inspected) {
 	first := w.volumes.Find(f.volumes[0])
 	noun := "volume "
 	if len(f.volumes) > 1 {

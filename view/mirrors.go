@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/model/mirror/record"
 	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/status/mirror/status"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -151,7 +151,7 @@ func (s *survey) guessPromotions(volume volumestatus.Status) (names []string) {
 }
 
 // checkMirrorWait reports a starting or pending worker that waits for the mirror of a volume. It returns nil for other workers.
-func (w *treeWalk) checkMirrorWait(c supervisor.Inspected, volume volumestatus.Status) *finding {
+func (w *treeWalk) checkMirrorWait(c core.Inspected, volume volumestatus.Status) *finding {
 	why := status.WhyUsersWait(w.v, volume.Volume)
 	switch {
 	case why == "" || c.Phase() != tree.PhaseStarting && c.Phase() != tree.PhasePending:

@@ -3,7 +3,7 @@ package view
 import (
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -16,7 +16,7 @@ const outageSlack = 10 * time.Second
 
 // crashedDuringOutage reports whether the crashes from first to last happened while a child that the worker
 // uses was down because its node was lost. That child must be serving again.
-func (w *treeWalk) crashedDuringOutage(c supervisor.Inspected, first, last time.Duration) bool {
+func (w *treeWalk) crashedDuringOutage(c core.Inspected, first, last time.Duration) bool {
 	for _, use := range c.Spec().Program.Used() {
 		address := w.v.Address(use)
 		if address == nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -43,7 +43,7 @@ func (w *treeWalk) checkPlanned() {
 
 // reportFailedRestart reports a worker that has failed after a rolling restart, or after a restart for a
 // changed watched file. The finding also stands for the worker's crashes.
-func (w *treeWalk) reportFailedRestart(c supervisor.Inspected, p tree.Planned) {
+func (w *treeWalk) reportFailedRestart(c core.Inspected, p tree.Planned) {
 	f := w.addFinding(RestartFailed, c.Pool(), Watch, p.Since, func(f *finding) {
 		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), p.Path, c.Node(), p.Failed
 		f.singular, f.plural = "has failed after a rolling restart", "have failed after a rolling restart"
@@ -91,7 +91,7 @@ func (s *survey) addStayingChildren(n *fsm.Node, f *finding) {
 }
 
 // reportBlockedDrain reports a worker that has been waiting too long for its turn to leave a drained node.
-func (w *treeWalk) reportBlockedDrain(c supervisor.Inspected, p tree.Planned) {
+func (w *treeWalk) reportBlockedDrain(c core.Inspected, p tree.Planned) {
 	node := w.names.Of(p.From)
 	f := w.addFinding(DrainBlocked, c.Pool()+" "+node, Watch, p.Since, func(f *finding) {
 		f.Path, f.Node, f.Cause = c.Pool(), p.From, cmp.Or(p.WaitsFor, "it waits for its turn to move")

@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -57,7 +57,7 @@ func (w *treeWalk) checkNotReadyYet(c groupMember) *finding {
 // reportUnreadyStart adds an instance that has never been ready to the finding about its child, of which no instance
 // serves. A program may need time to warm up, so the problem is critical only after waitTolerance, or if a child that
 // the program uses is down.
-func (w *treeWalk) reportUnreadyStart(c supervisor.Inspected, cause string, waited time.Duration) *finding {
+func (w *treeWalk) reportUnreadyStart(c core.Inspected, cause string, waited time.Duration) *finding {
 	f := w.addFinding(NotReady, c.Pool(), Watch, c.Since(), func(f *finding) {
 		f.Path, f.Culprit, f.Node, f.Headline, f.Cause = c.Pool(), c.Path(), c.Node(), describeOutage(c), cause
 		f.addRemedies(seeLogsRemedy(c.Path()))
@@ -70,12 +70,12 @@ func (w *treeWalk) reportUnreadyStart(c supervisor.Inspected, cause string, wait
 }
 
 // isOutOfService reports whether c is an instance of a child of which no instance serves.
-func (w *treeWalk) isOutOfService(c supervisor.Inspected) bool {
+func (w *treeWalk) isOutOfService(c core.Inspected) bool {
 	return c.Pool() != c.Path() && !w.serves(c.Pool())
 }
 
 // describeOutage returns the headline for the instance c, if no instance of its child is ready.
-func describeOutage(c supervisor.Inspected) string {
+func describeOutage(c core.Inspected) string {
 	headline := "no instance of " + c.Pool() + " is ready"
 	if len(c.Spec().Program.Ports) > 0 {
 		headline += ", so it serves no requests"
@@ -100,7 +100,7 @@ func (w *treeWalk) serves(path string) bool {
 }
 
 // findDownUsedChild returns the path of a child that the worker c uses and that does not serve, or "".
-func (w *treeWalk) findDownUsedChild(c supervisor.Inspected) string {
+func (w *treeWalk) findDownUsedChild(c core.Inspected) string {
 	for _, use := range c.Spec().Program.Used() {
 		a := w.v.Address(use)
 		if a != nil && isVisible(w.r.Tree, a.Path) && !paths.IsWithin(a.Path, c.Pool()) && !w.serves(a.Path) {
@@ -112,9 +112,9 @@ func (w *treeWalk) findDownUsedChild(c supervisor.Inspected) string {
 
 // findDownPredecessor returns the path of a server that the worker c starts after, directly or not, and that does not serve,
 // or "". A Compose service declares what it uses only in this way.
-func (w *treeWalk) findDownPredecessor(c supervisor.Inspected) string {
+func (w *treeWalk) findDownPredecessor(c core.Inspected) string {
 	seen := make(map[string]bool)
-	for queue := []supervisor.Inspected{c}; len(queue) > 0; queue = queue[1:] {
+	for queue := []core.Inspected{c}; len(queue) > 0; queue = queue[1:] {
 		for _, on := range queue[0].Spec().StartsAfter {
 			sibling, found := w.t.Find(path.Join(path.Dir(c.Pool()), on.ID))
 			if !found || seen[on.ID] {
@@ -132,7 +132,7 @@ func (w *treeWalk) findDownPredecessor(c supervisor.Inspected) string {
 
 // blameUsedChild changes a finding about the worker c if a child that c uses or starts after is down. The finding then names that
 // child, and no longer advises to restart or stop c, which cannot help.
-func (w *treeWalk) blameUsedChild(c supervisor.Inspected, f *finding) {
+func (w *treeWalk) blameUsedChild(c core.Inspected, f *finding) {
 	used := cmp.Or(w.findDownUsedChild(c), w.findDownPredecessor(c))
 	f.downUsedChild = used
 	if used == "" {

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -112,7 +112,7 @@ func (s *survey) addChildReport(n *fsm.Node, c ChildReport) {
 
 // checkWaitForStore reports a worker whose start has waited for its files or volumes for some time. It returns nil for
 // other workers. The node's report may be about the previous run.
-func (w *treeWalk) checkWaitForStore(c supervisor.Inspected) *finding {
+func (w *treeWalk) checkWaitForStore(c core.Inspected) *finding {
 	r, waits := w.waiting[c.Path()]
 	since := max(c.Since(), w.now-r.WaitingFor)
 	if !waits || c.Phase() != tree.PhaseStarting || c.Spawned() || w.now-since < storeTolerance {
@@ -162,7 +162,7 @@ func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 
 // checkReadiness reports a worker that is running but is no longer ready, or does not listen on one of
 // its ports. Nothing restarts it, and it gets no connections.
-func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
+func (w *treeWalk) checkReadiness(c core.Inspected) {
 	if f := w.checkUnhealthy(c); f != nil {
 		f.Affects = append(f.Affects, c.Path())
 		return
@@ -202,7 +202,7 @@ func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
 
 // whyNotServing returns the report of a running worker that gets no connections. It returns false if the
 // worker serves. The replicated state is preferred, because it is also known without the node's answer.
-func (w *treeWalk) whyNotServing(c supervisor.Inspected) (ChildReport, bool) {
+func (w *treeWalk) whyNotServing(c core.Inspected) (ChildReport, bool) {
 	if reason, since := c.NotReady(); reason != "" {
 		return ChildReport{NotReady: reason, NotReadyFor: w.now - since}, true
 	}
@@ -212,7 +212,7 @@ func (w *treeWalk) whyNotServing(c supervisor.Inspected) (ChildReport, bool) {
 
 // lastReadyTime returns when a running worker was last ready. The node's report may be about the
 // previous run.
-func (w *treeWalk) lastReadyTime(c supervisor.Inspected) time.Duration {
+func (w *treeWalk) lastReadyTime(c core.Inspected) time.Duration {
 	r, _ := w.whyNotServing(c)
 	return max(c.Since(), w.now-r.NotReadyFor)
 }

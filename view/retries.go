@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -18,7 +18,7 @@ import (
 const maxRetryGap = 3 * time.Minute
 
 // retryAfter returns the first delay of a child's on_exhausted, or 0 if the child is not retried.
-func (w *treeWalk) retryAfter(c supervisor.Inspected) time.Duration {
+func (w *treeWalk) retryAfter(c core.Inspected) time.Duration {
 	switch spec := c.Spec(); {
 	case c.Path() == w.name:
 		return w.t.Spec().RetryAfter
@@ -30,7 +30,7 @@ func (w *treeWalk) retryAfter(c supervisor.Inspected) time.Duration {
 
 // checkSupervisorRetry reports a tree or a supervisor that has given up and is retried, until the worker
 // that caused this has recovered. It returns nil for other supervisors.
-func (w *treeWalk) checkSupervisorRetry(c supervisor.Inspected, in supervisorScope) *finding {
+func (w *treeWalk) checkSupervisorRetry(c core.Inspected, in supervisorScope) *finding {
 	if w.retryAfter(c) == 0 {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (w *treeWalk) checkSupervisorRetry(c supervisor.Inspected, in supervisorSco
 
 // checkWorkerRetry returns the finding for a worker that is retried, by its own on_exhausted or by the
 // on_exhausted of a supervisor above it. It returns nil for other workers.
-func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) *finding {
+func (w *treeWalk) checkWorkerRetry(c core.Inspected, in supervisorScope) *finding {
 	path, delay := c.Path(), w.retryAfter(c)
 	if in.retry != nil && (in.retry.Culprit == path || c.Phase() != tree.PhaseRunning) {
 		return in.retry
@@ -105,7 +105,7 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 
 // firstRetryTime returns when a child's latest series of retries began. gaveUp selects the decisions that
 // lead to a retry.
-func (w *treeWalk) firstRetryTime(c supervisor.Inspected, gaveUp func(tree.Decision) bool) (first time.Duration) {
+func (w *treeWalk) firstRetryTime(c core.Inspected, gaveUp func(tree.Decision) bool) (first time.Duration) {
 	var seriesEnds time.Duration
 	for _, d := range w.decisionHistory(c) {
 		if !gaveUp(d) {
@@ -130,7 +130,7 @@ func isRetry(d tree.Decision, retryAfter time.Duration) bool {
 
 // isStillFailing reports whether a worker has not recovered since the decision gaveUp, which was about
 // the worker or about a supervisor above it.
-func (w *treeWalk) isStillFailing(c supervisor.Inspected, gaveUp tree.Decision, in supervisorScope) bool {
+func (w *treeWalk) isStillFailing(c core.Inspected, gaveUp tree.Decision, in supervisorScope) bool {
 	budget, running := c.Budget(w.now), c.Phase() == tree.PhaseRunning
 	stable := stableRunTime(budget)
 	if !c.Wanted() || c.Phase() == tree.PhaseFailed || c.Phase() == tree.PhasePaused || running && w.now-c.Since() >= stable {
@@ -194,7 +194,7 @@ func (w *treeWalk) hasServingInstance(path string, except []string) bool {
 // checkFailedStarts reports a worker whose last start has timed out, and that has not come up since.
 // Such attempts are too slow for a crash loop, and often too slow to reach the restart limit. It returns
 // nil for other workers.
-func (w *treeWalk) checkFailedStarts(c supervisor.Inspected, crash tree.Decision) *finding {
+func (w *treeWalk) checkFailedStarts(c core.Inspected, crash tree.Decision) *finding {
 	if c.Phase() == tree.PhaseRunning {
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/status/sitestatus"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -143,7 +143,7 @@ func (s *survey) nameSiteInItsOutage(st *sitestatus.Status) {
 // findStoppedServiceIn returns the first worker of a tree that has ports and is stopped, or "".
 func (s *survey) findStoppedServiceIn(treeName string) (path string) {
 	t := s.v.Tree(treeName)
-	t.EachStatus(func(st tree.Status, _ supervisor.Reason) {
+	t.EachStatus(func(st tree.Status, _ core.Reason) {
 		if path == "" && !st.Supervisor && st.Phase == tree.PhaseStopped && len(t.Program(st.Path).Ports) > 0 {
 			path = st.Path
 		}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -91,7 +91,7 @@ func (s *survey) checkSpreadOfVolumes() {
 
 // instancesOnOneHome returns the instances of a child if all of them have volumes and run on the same node. It returns nil
 // if the child's placement asks for that, or if a drain or a move is about to change it.
-func (s *survey) instancesOnOneHome(child string) (instances []supervisor.Inspected) {
+func (s *survey) instancesOnOneHome(child string) (instances []core.Inspected) {
 	pool, found := s.v.Tree(tree.TreeName(child)).Find(child)
 	if !found {
 		return nil

@@ -5,14 +5,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
 // treeWalk is the part of a survey that covers one tree.
 type treeWalk struct {
 	*survey
-	t    *supervisor.Tree
+	t    *core.Tree
 	name string
 	// causes are the findings that keep workers of this tree from running.
 	causes []*finding
@@ -55,7 +55,7 @@ func (g *startGroup) recordObstacle(f *finding) {
 }
 
 type groupMember struct {
-	supervisor.Inspected
+	core.Inspected
 	group *startGroup
 }
 
@@ -83,14 +83,14 @@ func (s *survey) checkTree(name string) *treeWalk {
 }
 
 // decisionHistory returns the history of a child. The result is valid until the next call.
-func (w *treeWalk) decisionHistory(c supervisor.Inspected) []tree.Decision {
+func (w *treeWalk) decisionHistory(c core.Inspected) []tree.Decision {
 	w.history = w.t.Decisions(c, w.history[:0])
 	return w.history
 }
 
 // lastDecision returns the newest decision about a child with one of these verdicts, or the zero
 // Decision.
-func (w *treeWalk) lastDecision(c supervisor.Inspected, verdicts ...tree.Verdict) tree.Decision {
+func (w *treeWalk) lastDecision(c core.Inspected, verdicts ...tree.Verdict) tree.Decision {
 	for _, d := range slices.Backward(w.decisionHistory(c)) {
 		if slices.Contains(verdicts, d.Verdict) {
 			return d
@@ -99,7 +99,7 @@ func (w *treeWalk) lastDecision(c supervisor.Inspected, verdicts ...tree.Verdict
 	return tree.Decision{}
 }
 
-func (w *treeWalk) checkSupervisor(c supervisor.Inspected, in supervisorScope) {
+func (w *treeWalk) checkSupervisor(c core.Inspected, in supervisorScope) {
 	if p := c.OwnPause(); p != nil {
 		w.reportPause(p)
 	}
@@ -127,7 +127,7 @@ func (w *treeWalk) checkSupervisor(c supervisor.Inspected, in supervisorScope) {
 	}
 }
 
-func (w *treeWalk) checkWorker(c supervisor.Inspected, in supervisorScope) {
+func (w *treeWalk) checkWorker(c core.Inspected, in supervisorScope) {
 	if p := c.OwnPause(); p != nil {
 		w.reportPause(p)
 	}
@@ -153,7 +153,7 @@ func (w *treeWalk) checkWorker(c supervisor.Inspected, in supervisorScope) {
 	w.progress = max(w.progress, c.Since())
 }
 
-func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope) {
+func (w *treeWalk) checkRunningWorker(c core.Inspected, in supervisorScope) {
 	w.recordReservation(c)
 	f := w.absent[c.Node()]
 	if f != nil && w.isLost(c.Node()) { // it is exclusive or a migration, and may not start elsewhere yet
@@ -182,7 +182,7 @@ func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope
 
 // addDownWorker adds a worker that is not running to a finding. It counts as down only if it should be
 // running, and is not an extra instance.
-func (w *treeWalk) addDownWorker(c supervisor.Inspected, f *finding) {
+func (w *treeWalk) addDownWorker(c core.Inspected, f *finding) {
 	f.Affects = append(f.Affects, c.Path())
 	if c.Wanted() && !w.t.IsExtra(c) {
 		f.Down++
@@ -199,7 +199,7 @@ func (w *treeWalk) reportPause(p *tree.PauseStatus) *finding {
 	})
 }
 
-func (w *treeWalk) reportPausedWorker(c supervisor.Inspected) *finding {
+func (w *treeWalk) reportPausedWorker(c core.Inspected) *finding {
 	switch p := c.Paused(); {
 	case p == nil:
 	case p.Node == "":

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -138,7 +138,7 @@ func (w *treeWalk) wasRolledBackAutomatically(done time.Duration) bool {
 }
 
 // offerRollback adds a rollback to the remedies if a fault, which has lasted for age, began during a deploy or soon after it.
-func (s *survey) offerRollback(f *finding, t *supervisor.Tree, age time.Duration) {
+func (s *survey) offerRollback(f *finding, t *core.Tree, age time.Duration) {
 	const soonAfter = 15 * time.Minute
 	origin := t.Origin()
 	rollout, _ := t.Rollout()
@@ -155,7 +155,7 @@ func (s *survey) offerRollback(f *finding, t *supervisor.Tree, age time.Duration
 
 // offerRollbackForCrashes is like offerRollback, for a worker that has kept crashing since the cluster time since. The last
 // deploy must have changed its program, and the children that it uses must be up.
-func (w *treeWalk) offerRollbackForCrashes(c supervisor.Inspected, f *finding, since time.Duration) {
+func (w *treeWalk) offerRollbackForCrashes(c core.Inspected, f *finding, since time.Duration) {
 	versions := w.t.Versions()
 	if len(versions) == 0 || w.findDownUsedChild(c) != "" {
 		return

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/status/mirror/status"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -182,7 +182,7 @@ func (s *survey) checkFailedMove(volume volumestatus.Status) {
 
 // checkVolumesOfWorker returns the finding that explains why a pending or starting worker waits for its volumes. It
 // returns nil if it does not wait for them.
-func (w *treeWalk) checkVolumesOfWorker(c supervisor.Inspected) *finding {
+func (w *treeWalk) checkVolumesOfWorker(c core.Inspected) *finding {
 	var first fsm.Volume
 	for _, name := range w.v.VolumesByPath()[c.Path()] {
 		var f *finding
@@ -209,7 +209,7 @@ func (w *treeWalk) checkVolumesOfWorker(c supervisor.Inspected) *finding {
 }
 
 // checkCreation reports a volume that a starting worker needs, and that its node does not create in time.
-func (w *treeWalk) checkCreation(c supervisor.Inspected, name string, begun bool) *finding {
+func (w *treeWalk) checkCreation(c core.Inspected, name string, begun bool) *finding {
 	severity, cause := Act, w.r.Stores.NotCreated[name]
 	fix := commandRemedy("Check the disk: run this on "+w.names.Of(c.Node()), "doctor")
 	switch missing := w.countMissingVolumes(c.Path()); {
@@ -239,7 +239,7 @@ func (s *survey) countMissingVolumes(path string) (count int) {
 }
 
 // checkTransferWait reports a worker that stays down until an import or the last pass of a move has ended.
-func (w *treeWalk) checkTransferWait(c supervisor.Inspected, t fsm.Transfer) *finding {
+func (w *treeWalk) checkTransferWait(c core.Inspected, t fsm.Transfer) *finding {
 	if c.Phase() != tree.PhasePending {
 		return nil
 	}
@@ -259,7 +259,7 @@ func (w *treeWalk) checkTransferWait(c supervisor.Inspected, t fsm.Transfer) *fi
 	}).addSubject(c.Path())
 }
 
-func (w *treeWalk) reportSplitVolumes(c supervisor.Inspected, a, b fsm.Volume) *finding {
+func (w *treeWalk) reportSplitVolumes(c core.Inspected, a, b fsm.Volume) *finding {
 	return w.addFinding(VolumesApart, c.Path(), Act, c.Since(), func(f *finding) {
 		f.Path, f.singular = c.Path(), "cannot start, because its volumes are on different nodes"
 		f.Cause = a.Name + " is on " + a.HomeName + ", and " + b.Name + " is on " + b.HomeName

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,7 +19,7 @@ import (
 
 // checkUnsettledWorker adds a pending, starting or stopping worker to the finding that blocks it, or
 // leaves it for explainUnderWay.
-func (w *treeWalk) checkUnsettledWorker(c supervisor.Inspected, in supervisorScope) {
+func (w *treeWalk) checkUnsettledWorker(c core.Inspected, in supervisorScope) {
 	f := w.findObstacle(c)
 	if f == nil && c.Wanted() {
 		f = w.checkCrashes(c, in)
@@ -38,7 +38,7 @@ func (w *treeWalk) checkUnsettledWorker(c supervisor.Inspected, in supervisorSco
 	}
 }
 
-func (w *treeWalk) findObstacle(c supervisor.Inspected) *finding {
+func (w *treeWalk) findObstacle(c core.Inspected) *finding {
 	pending, absent := c.Phase() == tree.PhasePending, w.absent[c.Node()]
 	switch {
 	case pending:
@@ -62,7 +62,7 @@ func (s *survey) isLost(id string) bool {
 
 // escalateLostNode makes the finding about a lost node critical if a worker has waited too long for the
 // node.
-func (w *treeWalk) escalateLostNode(c supervisor.Inspected, f *finding) *finding {
+func (w *treeWalk) escalateLostNode(c core.Inspected, f *finding) *finding {
 	switch waited := w.now - f.since; {
 	case f.Kind == NoQuorum || c.PerNode():
 	case c.Exclusive() && waited > w.maxExclusiveDowntime():
@@ -75,7 +75,7 @@ func (w *treeWalk) escalateLostNode(c supervisor.Inspected, f *finding) *finding
 
 // checkUnplacedWorker returns the finding that explains why a worker has no node, or nil if it is about
 // to get one.
-func (w *treeWalk) checkUnplacedWorker(c supervisor.Inspected) *finding {
+func (w *treeWalk) checkUnplacedWorker(c core.Inspected) *finding {
 	path := c.Path()
 	switch secret := w.t.LacksSecret(path); {
 	case tree.IsEncryptedName(secret):
@@ -122,7 +122,7 @@ func (w *treeWalk) checkUnplacedWorker(c supervisor.Inspected) *finding {
 
 // checkMissingPort reports a worker that uses a port that no tree declares. It returns nil for other
 // workers.
-func (w *treeWalk) checkMissingPort(c supervisor.Inspected) *finding {
+func (w *treeWalk) checkMissingPort(c core.Inspected) *finding {
 	use := w.v.ResolveUses(&tree.Request{Uses: c.Spec().Program.Used()})
 	if use == "" {
 		return nil
@@ -133,7 +133,7 @@ func (w *treeWalk) checkMissingPort(c supervisor.Inspected) *finding {
 	}).addSubject(c.Path())
 }
 
-func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding {
+func (w *treeWalk) reportNoNodeFits(c core.Inspected, why string) *finding {
 	f := w.addFinding(NoNodeFits, w.name+" "+why, w.severityByAge(c.Since(), waitTolerance, Watch, Act), c.Since(), func(f *finding) {
 		f.ID, f.Path, f.Cause = string(NoNodeFits)+":"+c.Pool(), c.Pool(), why
 		if c.PerNode() || staysOnNode(c.Spec()) { // its siblings have reasons of their own
@@ -168,7 +168,7 @@ func (w *treeWalk) reportNoNodeFits(c supervisor.Inspected, why string) *finding
 
 // isBoundToRemovedNode reports whether a child with move_after: never waits for a node that cannot
 // return, because the node has left, was replaced, or belongs to the cluster that the state was restored from.
-func (w *treeWalk) isBoundToRemovedNode(c supervisor.Inspected) bool {
+func (w *treeWalk) isBoundToRemovedNode(c core.Inspected) bool {
 	if !c.Spec().Stays || hasVolumes(c.Spec()) || c.PerNode() || c.Node() == "" {
 		return false
 	}
@@ -184,7 +184,7 @@ type placementKey struct {
 }
 
 // whyNoNodeFits returns the reason why a worker fits on no node, or "" if it fits somewhere.
-func (w *treeWalk) whyNoNodeFits(c supervisor.Inspected) string {
+func (w *treeWalk) whyNoNodeFits(c core.Inspected) string {
 	spec := c.Spec()
 	key := placementKey{size: size{spec.Placement.CPU, spec.Placement.Memory}, pool: c.Pool()}
 	if key.pool == c.Path() && !hasPlacementRules(spec) && spec.Program.Func == "" {
@@ -247,7 +247,7 @@ func (w *treeWalk) explainUnderWay() {
 	}
 }
 
-func (w *treeWalk) reportStarting(c supervisor.Inspected) *finding {
+func (w *treeWalk) reportStarting(c core.Inspected) *finding {
 	if f := w.byKey[findingKey{Updating, w.name}]; f != nil {
 		return f
 	}
@@ -259,7 +259,7 @@ func (w *treeWalk) reportStarting(c supervisor.Inspected) *finding {
 
 // findAwaitedSiblingCause returns the finding that explains why a worker waits because of starts_after. An update ends such
 // a wait at its deadline, but a first deploy does not.
-func (w *treeWalk) findAwaitedSiblingCause(c supervisor.Inspected, sibling, reason string) *finding {
+func (w *treeWalk) findAwaitedSiblingCause(c core.Inspected, sibling, reason string) *finding {
 	if f := w.causeBelow(sibling); f != nil && f.Severity != Note {
 		return f
 	}
@@ -274,7 +274,7 @@ func (w *treeWalk) findAwaitedSiblingCause(c supervisor.Inspected, sibling, reas
 
 // findAwaitedTreeCause returns the finding that explains why a tree that this tree comes after is not
 // up.
-func (w *treeWalk) findAwaitedTreeCause(c supervisor.Inspected) *finding {
+func (w *treeWalk) findAwaitedTreeCause(c core.Inspected) *finding {
 	if w.awaited != nil {
 		return w.awaited
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // This file decides when workers may leave a node that is being drained. A tree cannot decide that by itself, because
-// it knows neither the room on other nodes nor the workers of other trees. See supervisor/drain.go for the rules.
+// it knows neither the room on other nodes nor the workers of other trees. See supervisor/core/drain.go for the rules.
 
 // drainSearch finds the workers that may leave draining nodes. It does no work unless a draining node has children.
 type drainSearch struct {
@@ -88,7 +88,7 @@ func findLeavers(v fsm.View, now time.Duration, nodes []string) (leavers []tree.
 	return leavers, stopping
 }
 
-// evictableOn is supervisor.Tree.Evictable for all trees.
+// evictableOn is core.Tree.Evictable for all trees.
 func evictableOn(v fsm.View, node string) (workers []tree.Request, eachNode []tree.Ref, busy bool) {
 	for _, name := range v.TreeNames() {
 		reqs, hasOthers := v.Tree(name).Evictable(node)

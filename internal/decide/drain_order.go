@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -152,11 +152,11 @@ func (o *drainOrder) restartsWith(child, needed string) bool {
 	return worker.Worker() && parent.Ordered() && strings.HasPrefix(child, parent.Path()+"/")
 }
 
-func (o *drainOrder) find(path string) (supervisor.Inspected, bool) {
+func (o *drainOrder) find(path string) (core.Inspected, bool) {
 	if t := o.v.Tree(tree.TreeName(path)); t != nil {
 		return t.Find(path)
 	}
-	return supervisor.Inspected{}, false
+	return core.Inspected{}, false
 }
 
 func (o *drainOrder) childOf(worker string) string {
@@ -222,7 +222,7 @@ func (o *drainOrder) directNeeds(child string) []string {
 }
 
 // childrenBefore returns the children at and below the last sibling before at that has any.
-func childrenBefore(parent supervisor.Inspected, at string) (children []string) {
+func childrenBefore(parent core.Inspected, at string) (children []string) {
 	i := 0
 	for i < parent.Len() && parent.Child(i).Path() != at {
 		i++
@@ -260,7 +260,7 @@ func (o *drainOrder) stageOf(child string) (stage moveStage) {
 	return stage
 }
 
-func (o *drainOrder) stageOfWorker(c supervisor.Inspected) moveStage {
+func (o *drainOrder) stageOfWorker(c core.Inspected) moveStage {
 	worker, t := c.Path(), o.v.Tree(tree.TreeName(c.Path()))
 	volumes := o.v.VolumesByPath()[worker]
 	status, _ := t.Child(worker)
@@ -281,7 +281,7 @@ func (o *drainOrder) stageOfWorker(c supervisor.Inspected) moveStage {
 }
 
 // isArriving reports whether a worker that has left its node is still on its way, or has only just begun to serve.
-func (o *drainOrder) isArriving(c supervisor.Inspected) bool {
+func (o *drainOrder) isArriving(c core.Inspected) bool {
 	if since, serves := o.v.Tree(tree.TreeName(c.Path())).ServingSince(c.Path()); serves {
 		return o.now < min(since, c.Since()+maxArrivalWait)+catchUpTime
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/schedule"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -39,7 +39,7 @@ type parsedSchedule struct {
 func (s *Scheduler) Due(v fsm.View, now time.Duration, wall time.Time) []fsm.Command {
 	var cmds []fsm.Command
 	jobs := len(v.BackupSets())
-	v.EachJob(func(j supervisor.Job) {
+	v.EachJob(func(j core.Job) {
 		jobs++
 		tick, ok := s.timerTick(j, v.Generation(), tree.WallTimeOf(wall))
 		if ok || j.NeedsTick(now) {
@@ -57,7 +57,7 @@ func (s *Scheduler) Due(v fsm.View, now time.Duration, wall time.Time) []fsm.Com
 }
 
 // timerTick returns the tick that sets the timer of a job, or false if the timer does not change.
-func (s *Scheduler) timerTick(j supervisor.Job, generation uint64, now tree.WallTime) (tree.JobTick, bool) {
+func (s *Scheduler) timerTick(j core.Job, generation uint64, now tree.WallTime) (tree.JobTick, bool) {
 	timer := j.Timer()
 	// After a restore, the due times since the snapshot may already have had their runs, so they do not
 	// count as missed.

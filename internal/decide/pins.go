@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -178,7 +178,7 @@ func (p pinCheck) describeWorkerElsewhere() string {
 
 // listWorkerPaths returns the path of the child, and those of the instances that it will have. A child that becomes a single
 // worker takes the place of its first instance.
-func (p pinCheck) listWorkerPaths(t *supervisor.Tree) []string {
+func (p pinCheck) listWorkerPaths(t *core.Tree) []string {
 	count := max(p.next.Replicas, 1)
 	if p.next.Pool != nil {
 		count = p.next.Pool.Size

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -16,7 +16,7 @@ import (
 // neither a move nor a new machine with the same name brings along.
 
 // listStayingChildren returns the children of that kind that a move of path would affect.
-func listStayingChildren(v fsm.View, path string) (staying []supervisor.Inspected) {
+func listStayingChildren(v fsm.View, path string) (staying []core.Inspected) {
 	t := v.Tree(tree.TreeName(path))
 	if t == nil {
 		return nil

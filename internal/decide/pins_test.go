@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/seed"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -265,7 +265,7 @@ func checkPinnedAssigns(t *testing.T, v fsm.View, assigns []tree.Assign) (count 
 	return count
 }
 
-func formatHistory(v fsm.View, worker supervisor.Inspected) (text string) {
+func formatHistory(v fsm.View, worker core.Inspected) (text string) {
 	for _, d := range v.Tree("shop").Decisions(worker, nil) {
 		text += fmt.Sprintf("%s on %q, because of %s: %s\n", d.Verdict, d.Node, d.Cause.Kind, d.Cause.Detail)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/placement"
-	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/supervisor/breaker"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -108,9 +108,9 @@ func newRebalancer(v fsm.View, now time.Duration) *rebalancer {
 // instanceSet has the instances of one child that run or should run. The single workers of all trees form one more
 // set, which has no tree or path, and counts all children in onNode.
 type instanceSet struct {
-	t         *supervisor.Tree
+	t         *core.Tree
 	path      string
-	instances []supervisor.Inspected
+	instances []core.Inspected
 	onNode    map[string]int // the number of instances, by node id
 }
 
@@ -121,8 +121,8 @@ func (p *rebalancer) unevenSets(name string) (sets []instanceSet) {
 	if t == nil || len(p.healthy) == 0 {
 		return nil
 	}
-	var visit func(c supervisor.Inspected)
-	visit = func(c supervisor.Inspected) {
+	var visit func(c core.Inspected)
+	visit = func(c core.Inspected) {
 		if spec := c.Spec(); spec == nil || spec.Replicas == 0 && spec.Pool == nil {
 			for i := range c.Len() {
 				visit(c.Child(i))
@@ -153,7 +153,7 @@ func (p *rebalancer) unevenSets(name string) (sets []instanceSet) {
 	return sets
 }
 
-func mayMoveForBalance(instance supervisor.Inspected) bool {
+func mayMoveForBalance(instance core.Inspected) bool {
 	return instance.Worker() && instance.Spec().Job == nil && describePin(instance.Spec()) == ""
 }
 
@@ -186,10 +186,10 @@ func (s instanceSet) fewestOn(nodes map[string]bool) int {
 
 // isCalm reports whether all instances serve, and nothing is planned for them.
 func (s instanceSet) isCalm() bool {
-	return !slices.ContainsFunc(s.instances, func(instance supervisor.Inspected) bool { return !isWorkerCalm(s.t, instance) })
+	return !slices.ContainsFunc(s.instances, func(instance core.Inspected) bool { return !isWorkerCalm(s.t, instance) })
 }
 
-func isWorkerCalm(t *supervisor.Tree, worker supervisor.Inspected) bool {
+func isWorkerCalm(t *core.Tree, worker core.Inspected) bool {
 	status, _ := t.Child(worker.Path())
 	return status.Phase == tree.PhaseRunning && status.NotReady == "" && !status.Extra && status.Planned == "" && status.Turn == ""
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/placement"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -22,13 +22,13 @@ func ListAllRebalances(v fsm.View, path string) (instances, withDowntime []Rebal
 	instances = p.spreadInstances(path)
 	p.withDowntime = true
 	withDowntime = p.spreadInstances(path)
-	var workers []supervisor.Inspected
+	var workers []core.Inspected
 	for _, name := range treeNamesFor(v, path) {
 		if t := v.Tree(name); t != nil && len(t.WaitsFor()) == 0 { // otherwise its workers could not start again
 			workers = append(workers, listMovableSingles(t, t.Root(), t.Spec().Strategy)...)
 		}
 	}
-	workers = slices.DeleteFunc(workers, func(w supervisor.Inspected) bool { return !isSelected(w.Path(), path) })
+	workers = slices.DeleteFunc(workers, func(w core.Inspected) bool { return !isSelected(w.Path(), path) })
 	return instances, append(withDowntime, p.spreadSingles(workers)...)
 }
 
@@ -44,7 +44,7 @@ func newRebalancerForAll(v fsm.View) *rebalancer {
 }
 
 // listMovableSingles returns the single workers below a supervisor that may move for balance.
-func listMovableSingles(t *supervisor.Tree, parent supervisor.Inspected, strategy tree.Strategy) (workers []supervisor.Inspected) {
+func listMovableSingles(t *core.Tree, parent core.Inspected, strategy tree.Strategy) (workers []core.Inspected) {
 	for i := range parent.Len() {
 		c := parent.Child(i)
 		switch spec := c.Spec(); {
@@ -64,7 +64,7 @@ func listMovableSingles(t *supervisor.Tree, parent supervisor.Inspected, strateg
 	return workers
 }
 
-func isMovableSingle(t *supervisor.Tree, c supervisor.Inspected) bool {
+func isMovableSingle(t *core.Tree, c core.Inspected) bool {
 	if !mayMoveForBalance(c) || c.PerNode() || c.Spec().RestartType != tree.Permanent {
 		return false
 	}
@@ -74,7 +74,7 @@ func isMovableSingle(t *supervisor.Tree, c supervisor.Inspected) bool {
 
 // spreadSingles plans the moves of single workers, and tries each worker at most once. Which worker should go next depends
 // on whether the previous worker has found a node. So it tries one at a time, unless there are too many for that.
-func (p *rebalancer) spreadSingles(workers []supervisor.Inspected) (moves []Rebalance) {
+func (p *rebalancer) spreadSingles(workers []core.Inspected) (moves []Rebalance) {
 	if len(workers) == 0 || len(p.healthy) == 0 {
 		return nil
 	}
@@ -89,7 +89,7 @@ func (p *rebalancer) spreadSingles(workers []supervisor.Inspected) (moves []Reba
 		for _, r := range reqs {
 			isTried[r.Path] = true
 		}
-		set.instances = slices.DeleteFunc(set.instances, func(w supervisor.Inspected) bool { return isTried[w.Path()] })
+		set.instances = slices.DeleteFunc(set.instances, func(w core.Inspected) bool { return isTried[w.Path()] })
 		for _, move := range p.placeSurplus(reqs, set.onNode, p.healthy) {
 			from := slices.IndexFunc(p.in.Nodes, func(n placement.Node) bool { return n.ID == move.From })
 			p.in.Nodes[from].Used.Children--

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -53,9 +53,9 @@ func ListStays(v fsm.View, path string, moves []Rebalance) (stays []Stay) {
 }
 
 // explainStay says why the worker c does not move. isSingle says that listMovableSingles has it.
-func explainStay(t *supervisor.Tree, c supervisor.Inspected, isSingle bool) string {
+func explainStay(t *core.Tree, c core.Inspected, isSingle bool) string {
 	child, _ := t.Find(c.Pool())
-	isUnsteady := func(worker supervisor.Inspected) bool { return worker.Wanted() && !isWorkerCalm(t, worker) }
+	isUnsteady := func(worker core.Inspected) bool { return worker.Wanted() && !isWorkerCalm(t, worker) }
 	switch pin := describePin(c.Spec()); {
 	case pin != "":
 		return pin

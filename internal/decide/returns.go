@@ -11,7 +11,7 @@ import (
 
 // After a restart of all machines, children return to the nodes that they had:
 //
-//   - A child that a stopping node has handed on goes back there if it needs a node again soon (supervisor/departures.go).
+//   - A child that a stopping node has handed on goes back there if it needs a node again soon (supervisor/core/departures.go).
 //   - While the whole cluster starts, a child waits for its node. That ends as soon as one node that can take children has
 //     run for as long as it takes to lose the late node. So the failover in a running cluster never waits.
 

@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/twins"
 	"github.com/selfware/selfware/placement"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -20,13 +20,13 @@ const maxTwinsTried = 20
 // dataService is a service of a Compose project whose data is on one node.
 type dataService struct {
 	// worker is the service itself, or its first instance.
-	worker supervisor.Inspected
+	worker core.Inspected
 	// program is from the newest revision, because the images of twins differ while an update replaces them in turn.
 	program *tree.Program
 }
 
 // listDataServices returns nothing for a tree file.
-func listDataServices(t *supervisor.Tree) (services []dataService) {
+func listDataServices(t *core.Tree) (services []dataService) {
 	if !t.IsCompose() {
 		return nil
 	}
@@ -100,7 +100,7 @@ func transferOfWorker(v fsm.View, path string) fsm.Transfer {
 }
 
 // firstPreferredNode returns the id of the first node in a worker's key "nodes" that takes children, or "".
-func firstPreferredNode(v fsm.View, worker supervisor.Inspected) string {
+func firstPreferredNode(v fsm.View, worker core.Inspected) string {
 	for _, name := range worker.Spec().Placement.Nodes {
 		if n, err := v.Node(name); err == nil && n.Eligible() {
 			return n.ID
@@ -110,7 +110,7 @@ func firstPreferredNode(v fsm.View, worker supervisor.Inspected) string {
 }
 
 // ListTwinMoves returns at most one move for each set of twins in a tree, because the next move depends on its result.
-func ListTwinMoves(v fsm.View, t *supervisor.Tree) (moves []twins.Move) {
+func ListTwinMoves(v fsm.View, t *core.Tree) (moves []twins.Move) {
 	services, hasMove, tried := listDataServices(t), make(map[string]bool), 0
 	for _, s := range services {
 		path := s.worker.Path()
@@ -147,7 +147,7 @@ func (s dataService) runsBeside(other dataService) bool {
 
 // isFreeToMove reports whether an operator could move the worker at path now. It is false if the worker or one that moves
 // with it has asked for its node, or if a drain is about to move it.
-func isFreeToMove(v fsm.View, t *supervisor.Tree, path string) bool {
+func isFreeToMove(v fsm.View, t *core.Tree, path string) bool {
 	home, name := v.Roster().Node(findHomeOfWorker(v, path)), v.VolumesByPath()[path][0]
 	if home == nil || !home.Eligible() || whyGroupCannotStop(v, v.VolumeGroup(name)) != "" {
 		return false

@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/placement"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -49,14 +49,14 @@ func projectHomes(v fsm.View, path string, chosen map[string]string) (homes []st
 }
 
 // hasOnlyCopyOfData is like hasDataOnOneNode, but false for a service with a mirror.
-func hasOnlyCopyOfData(t *supervisor.Tree, path string) bool {
+func hasOnlyCopyOfData(t *core.Tree, path string) bool {
 	worker, _ := t.Find(path)
 	return hasDataOnOneNode(t, path) && worker.Spec().Program.Mirror == 0
 }
 
 // hasDataOnOneNode reports whether the child at path is a service with volumes, other than one for each instance. Jobs and
 // migrations are no services.
-func hasDataOnOneNode(t *supervisor.Tree, path string) bool {
+func hasDataOnOneNode(t *core.Tree, path string) bool {
 	worker, found := t.Find(path)
 	if !found || !worker.Worker() || worker.Spec().Job != nil || t.MustFinish(path) {
 		return false
@@ -84,7 +84,7 @@ func findHomeOfWorker(v fsm.View, path string) string {
 // evictForFirstVolume returns the command that takes a worker to the other volumes of its project, or away from a twin, if
 // an update has just given it its first volume. Such a worker has kept its node without a placement, and has no process
 // yet. Its next run has another reason than the update, so this happens only once.
-func evictForFirstVolume(v fsm.View, now time.Duration, worker supervisor.Inspected) []fsm.Command {
+func evictForFirstVolume(v fsm.View, now time.Duration, worker core.Inspected) []fsm.Command {
 	path, node := worker.Path(), worker.Node()
 	if worker.StartReason() != tree.CauseUpdate || worker.Spawned() || worker.Spec().Stays || findHomeOfWorker(v, path) != "" {
 		return nil

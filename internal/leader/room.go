@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/store"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -61,7 +61,7 @@ func (c *Coordinator) MakeRoom(ctx context.Context, d Deploy) (answer fileapi.Ro
 	if d.Exact {
 		t.awaitReleases(ctx)
 	}
-	var versions []supervisor.Version
+	var versions []core.Version
 	c.cfg.Cluster.Machine().View(func(v fsm.View) {
 		if current := v.Tree(d.Spec.Name); current != nil {
 			versions = current.Versions()
@@ -97,7 +97,7 @@ func (t *term) dropRevisions(ctx context.Context, name string, numbers []int, by
 // listOldRevisions returns the revisions that may give way, the oldest first. The newest revision whose update has finished
 // stays, because a rollback returns to it. So does a revision whose folders must all stay anyway.
 // The folders in next stay too.
-func (s *situation) listOldRevisions(name string, versions []supervisor.Version, next folderSet) (old []oldRevision) {
+func (s *situation) listOldRevisions(name string, versions []core.Version, next folderSet) (old []oldRevision) {
 	staying := make(folderSet)
 	maps.Copy(staying, next)
 	if files := s.trees[name]; files != nil {

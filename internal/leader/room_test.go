@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/model/plan"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 func TestWhichRevisionsMayGiveWay(t *testing.T) {
 	// Revision 7 is the last good one. The updates after it have halted, and a child still runs revision 9.
-	var versions []supervisor.Version
+	var versions []core.Version
 	for i, digit := range "abacdef12" {
-		versions = append(versions, supervisor.Version{Number: i + 1, Spec: *shop(string(digit)), Unfinished: i >= 7})
+		versions = append(versions, core.Version{Number: i + 1, Spec: *shop(string(digit)), Unfinished: i >= 7})
 	}
 	r := roomSurvey{
 		next: &stagedSpec{tree: "shop", folders: folderSet{folder("c"): true}},

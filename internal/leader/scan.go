@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/placement"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -84,7 +84,7 @@ func newScanner(m *fsm.Machine) *scanner {
 type retainedSpecs struct {
 	key      specKey
 	current  tree.Spec
-	versions []supervisor.Version
+	versions []core.Version
 }
 
 // scan brings the scanner up to date. staged names the trees whose workers must be known even if they use no files.
@@ -192,7 +192,7 @@ func (s *scanner) loadWorkers(c *treeCache, always bool) {
 
 // visitWorkers visits the paths of a tree's workers, including those that were removed from the spec and still stop. It
 // may visit a path twice.
-func visitWorkers(t *supervisor.Tree, visit func(path string)) {
+func visitWorkers(t *core.Tree, visit func(path string)) {
 	for c := range t.Inspect() {
 		if c.Worker() {
 			visit(c.Path())

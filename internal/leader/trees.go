@@ -6,19 +6,19 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/plan"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
 // specKey changes whenever one of the specs that a tree retains does. Specs are never modified in place.
 type specKey struct {
-	tree              *supervisor.Tree
+	tree              *core.Tree
 	version, versions int
 	children          *tree.ChildSpec
 	rollback          *tree.Spec
 }
 
-func specKeyOf(t *supervisor.Tree) specKey {
+func specKeyOf(t *core.Tree) specKey {
 	key := specKey{tree: t, version: t.Version(), versions: len(t.Versions()), rollback: t.RollbackSpec()}
 	if children := t.Spec().Children; len(children) > 0 {
 		key.children = &children[0]
@@ -69,7 +69,7 @@ type treeFiles struct {
 }
 
 // readWorker returns the worker at a path, or false if there is none.
-func readWorker(v fsm.View, t *supervisor.Tree, path string) (worker, bool) {
+func readWorker(v fsm.View, t *core.Tree, path string) (worker, bool) {
 	p := t.Program(path)
 	if p == nil {
 		return worker{}, false
@@ -104,7 +104,7 @@ func (c *treeCache) trackWorkers() {
 }
 
 // updateWorker reads the worker at a path again.
-func (c *treeCache) updateWorker(v fsm.View, t *supervisor.Tree, path string) {
+func (c *treeCache) updateWorker(v fsm.View, t *core.Tree, path string) {
 	old, had := c.workers[path]
 	w, has := readWorker(v, t, path)
 	if has {

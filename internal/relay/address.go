@@ -34,7 +34,7 @@ type address struct {
 
 // newQuestion returns a question for the port behind a. The caller holds relay.mu.
 func (a *address) newQuestion(network string) question {
-	name, _, _ := strings.Cut(a.Name, "@") // see supervisor.Tree.LingeringAddresses
+	name, _, _ := strings.Cut(a.Name, "@") // see core.Tree.LingeringAddresses
 	return question{Port: name, Network: network, At: a.HostPort(), Publish: a.Publish}
 }
 

@@ -19,7 +19,7 @@ import (
 )
 
 // speakers are the packages whose state has messages.
-var speakers = []string{"tree", "supervisor", "fsm", "tree/message"}
+var speakers = []string{"tree", "supervisor/core", "fsm", "tree/message"}
 
 var catalogs = []string{"first.go", "today.go"}
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -55,7 +55,7 @@ func (h *history) findService(role string) *service {
 }
 
 // readTree returns the tree shop, or nil before its first deploy.
-func (w *world) readTree() (t *supervisor.Tree) {
+func (w *world) readTree() (t *core.Tree) {
 	w.machine.View(func(v fsm.View) { t = v.Tree("shop") })
 	return t
 }
@@ -80,8 +80,8 @@ func (h *history) judgeStart(p *service) {
 // schema that it finds.
 func (h *history) wasRestored(schema int) bool {
 	t := h.readTree()
-	revisions := append(slices.Clone(t.Versions()), supervisor.Version{Spec: t.Spec(), Origin: t.Origin()})
-	return slices.ContainsFunc(revisions, func(v supervisor.Version) bool {
+	revisions := append(slices.Clone(t.Versions()), core.Version{Spec: t.Spec(), Origin: t.Origin()})
+	return slices.ContainsFunc(revisions, func(v core.Version) bool {
 		return v.Origin.Rollback && hasSchema(v.Spec, schema)
 	})
 }

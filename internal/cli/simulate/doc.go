@@ -11,7 +11,7 @@
 //
 // # What is real
 //
-// The decisions are made by the same code as in a cluster. [Explain] uses supervisor.Tree.Step. [Run]
+// The decisions are made by the same code as in a cluster. [Explain] uses core.Tree.Step. [Run]
 // uses the whole replicated state (fsm.Machine, which applies encoded entries), decide.Decider for the
 // leader's own decisions, and tree.LocalBudget for the restarts of a node without a leader. This package
 // simulates only the surroundings: power, connections, sessions, elections, leases and processes. Their

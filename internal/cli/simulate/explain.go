@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -99,7 +99,7 @@ func listWorkers(spec *tree.Spec, nodes []tree.Member) []worker {
 	root := tree.SupervisorSpec{Strategy: spec.Strategy, RestartPolicy: spec.RestartPolicy, AutoShutdown: spec.AutoShutdown}
 	children := spec.Expand().Children
 	if spec.EachNode() {
-		if tree, err := supervisor.NewTreeOn(*spec, nodes); err == nil { // otherwise it has too many children, and is refused when it is applied
+		if tree, err := core.NewTreeOn(*spec, nodes); err == nil { // otherwise it has too many children, and is refused when it is applied
 			children = tree.Shape().Children
 		}
 	}
@@ -183,7 +183,7 @@ func formatWorkerPaths(all []worker) string {
 
 func explainWorker(spec tree.Spec, nodes []tree.Member, m worker) (Schedule, error) {
 	spec.After = nil // there is no other tree
-	t, err := supervisor.NewTreeOn(spec, nodes)
+	t, err := core.NewTreeOn(spec, nodes)
 	if err != nil {
 		return Schedule{}, err
 	}
@@ -216,7 +216,7 @@ func explainWorker(spec tree.Spec, nodes []tree.Member, m worker) (Schedule, err
 
 // crashLoop runs a tree in which one child keeps crashing.
 type crashLoop struct {
-	tree     *supervisor.Tree
+	tree     *core.Tree
 	spec     tree.Spec
 	target   worker
 	workers  []string

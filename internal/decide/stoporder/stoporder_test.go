@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -22,13 +22,13 @@ type scenario struct {
 }
 
 func (c scenario) begin(t *testing.T) (s *Sequence, running []tree.Ref) {
-	trees := make(map[string]*supervisor.Tree)
+	trees := make(map[string]*core.Tree)
 	for text := range strings.SplitSeq(c.trees, ";") {
 		parsed, err := spec.Parse("", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if trees[parsed.Name], err = supervisor.NewTreeOn(parsed, []tree.Member{{ID: "1", Name: "n1"}}); err != nil {
+		if trees[parsed.Name], err = core.NewTreeOn(parsed, []tree.Member{{ID: "1", Name: "n1"}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/decide/verdict"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -34,7 +34,7 @@ type treeVersion struct {
 }
 
 // readTree returns the state of a tree at the cluster time now.
-func readTree(t *supervisor.Tree, now time.Duration) *treeState {
+func readTree(t *core.Tree, now time.Duration) *treeState {
 	state := &treeState{name: t.Name(), version: treeVersion{revision: t.Version()}, stored: t.Baseline(), down: make(map[string]bool)}
 	state.allRoutes = slices.DeleteFunc(slices.Clone(t.Routes()), func(r site.Route) bool { return r.RedirectTo != "" })
 	state.Routes = slices.CompactFunc(slices.Clone(state.allRoutes), func(a, b site.Route) bool { return a.Address == b.Address })
@@ -42,7 +42,7 @@ func readTree(t *supervisor.Tree, now time.Duration) *treeState {
 	for _, r := range state.Routes {
 		state.down[r.Child()] = true // a pool may have no instances
 	}
-	t.EachStatus(func(st tree.Status, _ supervisor.Reason) {
+	t.EachStatus(func(st tree.Status, _ core.Reason) {
 		// A worker without ports gets no requests, not even through another child.
 		if _, isJob := t.Job(st.Path); isJob || t.Program(st.Path) == nil || len(t.Program(st.Path).Ports) == 0 {
 			return

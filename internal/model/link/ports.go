@@ -26,7 +26,7 @@ type Address struct {
 	DefaultDrain time.Duration `cbor:"default_drain,omitempty"`
 	// HasURL is true if a route of PortsDown.Sites leads to the address.
 	HasURL bool `cbor:"has_url,omitempty"`
-	// ClosesListen is true if nodes close Listen to other machines. See supervisor.Tree.ClosesListen.
+	// ClosesListen is true if nodes close Listen to other machines. See core.Tree.ClosesListen.
 	ClosesListen bool `cbor:"closes_listen,omitempty"`
 }
 

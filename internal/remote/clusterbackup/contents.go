@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -43,7 +43,7 @@ func NeedsOf(sealed []byte) (needs Needs, err error) {
 	return needs, nil
 }
 
-func foldersOf(t *supervisor.Tree) (all []Folder) {
+func foldersOf(t *core.Tree) (all []Folder) {
 	seen := make(map[string]bool)
 	add := func(s *tree.Spec, current bool) {
 		s.EachProgram(func(_ string, p *tree.Program) {

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/model/applynote"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -52,7 +52,7 @@ func (s *Server) describeApplied(name, message string, r fsm.Result) (text strin
 		if t == nil || v.Index() < r.Index {
 			return
 		}
-		var origin *supervisor.Origin
+		var origin *core.Origin
 		revision, origin = revisionCreatedAt(t, r.Index)
 		text += fmt.Sprintf(" (revision %d)", revision) + describeEffects(t, r.Decisions)
 		if update, ok := t.Rollout(); ok && update.Phase == tree.RolloutUpdating && t.Origin() != nil && origin == nil {
@@ -75,8 +75,8 @@ func (s *Server) completeNotes(done *apitype.Done, notes []applynote.Note, files
 
 // revisionCreatedAt returns the revision that the log entry at index has created, and its origin. If the
 // entry is not known to have created a revision, it returns the current revision and nil.
-func revisionCreatedAt(t *supervisor.Tree, index uint64) (int, *supervisor.Origin) {
-	all := append(slices.Clip(t.Versions()), supervisor.Version{Number: t.Version(), Origin: t.Origin()})
+func revisionCreatedAt(t *core.Tree, index uint64) (int, *core.Origin) {
+	all := append(slices.Clip(t.Versions()), core.Version{Number: t.Version(), Origin: t.Origin()})
 	for _, v := range slices.Backward(all) {
 		if v.Origin != nil && v.Origin.Index == index {
 			return v.Number, v.Origin
@@ -100,7 +100,7 @@ func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command
 			if t == nil || v.Index() < r.Index {
 				return
 			}
-			var origin *supervisor.Origin
+			var origin *core.Origin
 			revision, origin = revisionCreatedAt(t, r.Index)
 			if origin != nil && origin.Restores > 0 {
 				text = fmt.Sprintf("Rolling %s back to revision %d (as revision %d)%s", t.Name(), origin.Restores, revision, describeEffects(t, r.Decisions))
@@ -117,7 +117,7 @@ func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command
 
 // describeEffects says what happens to the workers of a tree after a command that made these decisions.
 // The result begins with a colon, or is empty if nothing happens.
-func describeEffects(t *supervisor.Tree, decisions []tree.Decision) string {
+func describeEffects(t *core.Tree, decisions []tree.Decision) string {
 	verdicts := make(map[string]tree.Verdict)
 	for _, d := range decisions {
 		c, found := t.Find(d.Path)
@@ -126,7 +126,7 @@ func describeEffects(t *supervisor.Tree, decisions []tree.Decision) string {
 		}
 	}
 	var inUpdate []string
-	t.EachStatus(func(c tree.Status, _ supervisor.Reason) {
+	t.EachStatus(func(c tree.Status, _ core.Reason) {
 		_, isJob := t.Job(c.Path)
 		switch {
 		case c.Extra, isJob && verdicts[c.Path] != tree.VerdictRemove:
@@ -156,7 +156,7 @@ func describeEffects(t *supervisor.Tree, decisions []tree.Decision) string {
 }
 
 // describeUpdate says how the workers at these paths will be updated, or why they will not be.
-func describeUpdate(t *supervisor.Tree, paths []string) string {
+func describeUpdate(t *core.Tree, paths []string) string {
 	r, ok := t.Rollout()
 	next := fmt.Sprintf("continue with `%s`, or roll back with `%s`", cmdline.Format("rollout resume", t.Name()), cmdline.Format("rollout revert", t.Name()))
 	switch {
@@ -190,7 +190,7 @@ func describeUpdate(t *supervisor.Tree, paths []string) string {
 
 // splitOffMigrations takes the workers that must finish before others are updated out of paths. first has words such as
 // "shop/migrate runs first, then ". It is empty unless the update begins with such workers.
-func splitOffMigrations(t *supervisor.Tree, paths []string) (first string, rest []string) {
+func splitOffMigrations(t *core.Tree, paths []string) (first string, rest []string) {
 	var migrations []string
 	for _, path := range paths {
 		if awaited, _ := t.AwaitedSibling(path); awaited == "" && t.MustFinish(path) {

@@ -4,12 +4,12 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // explainUnknownChild returns the error for a path that t does not have. If the path only leaves out the supervisors above
 // one child, the error suggests that child.
-func explainUnknownChild(t *supervisor.Tree, path string) error {
+func explainUnknownChild(t *core.Tree, path string) error {
 	var matches []string
 	for c := range t.Inspect() {
 		if strings.HasSuffix(c.Path(), strings.TrimPrefix(path, t.Name())) {

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/status/usage"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -101,14 +101,14 @@ func (p *stateReader) countRestartsInLastHour() map[string]int {
 
 // sortedMatches returns the matching children at or below the given paths, in sort order. Most children
 // have the weight 0, and need no sorting.
-func (l *childList) sortedMatches(rootPaths []string) []supervisor.Inspected {
+func (l *childList) sortedMatches(rootPaths []string) []core.Inspected {
 	type weighed struct {
-		child  supervisor.Inspected
+		child  core.Inspected
 		weight float64
 		place  int
 	}
 	var first []weighed
-	var rest []supervisor.Inspected
+	var rest []core.Inspected
 	for _, path := range rootPaths {
 		t := l.v.Tree(tree.TreeName(path))
 		top, _ := t.Find(path)
@@ -124,14 +124,14 @@ func (l *childList) sortedMatches(rootPaths []string) []supervisor.Inspected {
 		}
 	}
 	slices.SortFunc(first, func(a, b weighed) int { return cmp.Or(cmp.Compare(b.weight, a.weight), a.place-b.place) })
-	all := make([]supervisor.Inspected, len(first))
+	all := make([]core.Inspected, len(first))
 	for i := range first {
 		all[i] = first[i].child
 	}
 	return append(all, rest...)
 }
 
-func (l *childList) matchesQuery(t *supervisor.Tree, c supervisor.Inspected) bool {
+func (l *childList) matchesQuery(t *core.Tree, c core.Inspected) bool {
 	if c.Worker() == l.q.Supervisors || l.q.Node != "" && l.v.Where()[c.Path()] != l.q.Node {
 		return false
 	}
@@ -148,7 +148,7 @@ func (l *childList) matchesQuery(t *supervisor.Tree, c supervisor.Inspected) boo
 	})
 }
 
-func (l *childList) sortWeight(c supervisor.Inspected) float64 {
+func (l *childList) sortWeight(c core.Inspected) float64 {
 	switch l.q.Sort {
 	case "tree":
 		return 0
@@ -179,12 +179,12 @@ type childTotals struct {
 	changed                   time.Duration
 }
 
-func (l *childList) subtreeTotals(c supervisor.Inspected) (sum childTotals) {
+func (l *childList) subtreeTotals(c core.Inspected) (sum childTotals) {
 	l.addToTotals(l.v.Tree(tree.TreeName(c.Path())), c, &sum)
 	return sum
 }
 
-func (l *childList) addToTotals(t *supervisor.Tree, c supervisor.Inspected, sum *childTotals) {
+func (l *childList) addToTotals(t *core.Tree, c core.Inspected, sum *childTotals) {
 	for i := range c.Len() {
 		l.addToTotals(t, c.Child(i), sum)
 	}
@@ -204,7 +204,7 @@ func (l *childList) addToTotals(t *supervisor.Tree, c supervisor.Inspected, sum 
 	}
 }
 
-func (l *childList) buildRow(c supervisor.Inspected) apitype.ChildRow {
+func (l *childList) buildRow(c core.Inspected) apitype.ChildRow {
 	t, st, _ := l.findChild(c.Path())
 	sum := l.subtreeTotals(c)
 	row := apitype.ChildRow{Child: l.childStatus(st), Severity: l.worst[st.Path], Running: sum.running, Wanted: sum.wanted, CPU: sum.cpu, Memory: sum.memory, Restarts: sum.restarts}

@@ -18,7 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -115,7 +115,7 @@ func rankForExec(worker tree.Status) int {
 }
 
 // notRunningForExecError explains why st has no process. worker is st itself, or its first instance.
-func notRunningForExecError(t *supervisor.Tree, st, worker tree.Status) error {
+func notRunningForExecError(t *core.Tree, st, worker tree.Status) error {
 	_, isJob := t.Job(st.Path)
 	why := cmdline.Format("why", st.Path)
 	if program := t.Program(worker.Path); program != nil && program.Container != nil && worker.Phase != tree.PhaseRunning {
@@ -172,7 +172,7 @@ func (s *Server) chooseNodeForNewContainer(p *stateReader, path string) (worker 
 
 // checkExecRights refuses a caller with rights for one tree if the worker runs with more rights than that caller
 // could give it in a tree file. user is Exec.User.
-func (s *Server) checkExecRights(rights access.Rights, t *supervisor.Tree, path, user string) error {
+func (s *Server) checkExecRights(rights access.Rights, t *core.Tree, path, user string) error {
 	if rights.Tree == "" {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -44,7 +44,7 @@ func keptRunNotes(v fsm.View, next *tree.Spec) (notes []string) {
 }
 
 // endsRun reports whether one of the changes that lead to next ends the run of a worker.
-func endsRun(change spec.Change, c supervisor.Inspected, next *tree.Spec) bool {
+func endsRun(change spec.Change, c core.Inspected, next *tree.Spec) bool {
 	if !strings.HasPrefix(c.Path()+"/", change.Path+"/") {
 		return false
 	}
@@ -54,7 +54,7 @@ func endsRun(change spec.Change, c supervisor.Inspected, next *tree.Spec) bool {
 	case spec.Stops, spec.Reshapes, spec.Scheduled:
 		return true
 	case spec.Shrinks:
-		if after, err := supervisor.NewTree(*next); err == nil {
+		if after, err := core.NewTree(*next); err == nil {
 			_, stays := after.Find(c.Path())
 			return !stays
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -18,7 +18,7 @@ func TestWhichChangesEndAKeptRun(t *testing.T) {
 		return &file
 	}
 	old := parse("id: db, run: a, replicas: 3")
-	running, err := supervisor.NewTree(*old)
+	running, err := core.NewTree(*old)
 	if err != nil {
 		t.Fatal(err)
 	}

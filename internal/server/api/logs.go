@@ -23,7 +23,7 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/process/runner/logs"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -239,7 +239,7 @@ func (p *stateReader) lastNodeOfRemovedChild(path string) string {
 	return ""
 }
 
-func formatFirstWorkers(t *supervisor.Tree, path string) string {
+func formatFirstWorkers(t *core.Tree, path string) string {
 	var paths []string
 	for _, c := range t.Children() {
 		if !c.Supervisor && strings.HasPrefix(c.Path, path+"/") {

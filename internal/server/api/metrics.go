@@ -19,8 +19,8 @@ import (
 	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/status/usagehistory"
-	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/supervisor/breaker"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -148,7 +148,7 @@ const maxPathSeries = 1000
 func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 	writeOverviewMetrics(w, s.Overview(ctx, access.Rights{Role: access.View}))
 	now := s.ClusterTime()
-	var windows []supervisor.WindowUse
+	var windows []core.WindowUse
 	s.readStateFor(Asked{Stale: true}, func(p *stateReader) {
 		w.Put(metrics.ClusterInfo, 1, p.v.ClusterID(), profileOrDefault(s.cfg.Self.Profile))
 		writeNodeStatusMetrics(w, p)
@@ -160,7 +160,7 @@ func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 		writeCounters(w, p.v, metrics.Moves, tree.VerdictMove, fsm.MoveCauses)
 		writeCounters(w, p.v, metrics.Escalations, tree.VerdictEscalate, []string{""})
 	})
-	slices.SortFunc(windows, func(a, b supervisor.WindowUse) int { return cmp.Compare(b.Share, a.Share) })
+	slices.SortFunc(windows, func(a, b core.WindowUse) int { return cmp.Compare(b.Share, a.Share) })
 	for _, use := range windows[:min(len(windows), maxPathSeries)] {
 		w.Put(metrics.BudgetUsed, use.Share, tree.TreeName(use.Path), use.Path)
 	}
@@ -199,7 +199,7 @@ func writeNodeStatusMetrics(w *metrics.Writer, p *stateReader) {
 
 // writeTreeMetrics writes the metrics of all trees. It returns the restart windows in use, so that the
 // caller can sort them outside the View.
-func writeTreeMetrics(w *metrics.Writer, v fsm.View, now time.Duration) (windows []supervisor.WindowUse) {
+func writeTreeMetrics(w *metrics.Writer, v fsm.View, now time.Duration) (windows []core.WindowUse) {
 	names := v.TreeNames()
 	var pauses []*tree.PauseStatus
 	for _, name := range names {

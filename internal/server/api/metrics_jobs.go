@@ -5,13 +5,13 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
 // jobFigures is what the metrics say about one job.
 type jobFigures struct {
-	supervisor.JobTotals
+	core.JobTotals
 	path             string
 	skipped          int
 	lastDue, nextDue tree.WallTime

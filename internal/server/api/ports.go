@@ -19,7 +19,7 @@ import (
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/relay"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -55,7 +55,7 @@ func portAddress(a *tree.Address) apitype.PortAddress {
 func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]apitype.Port], error) {
 	a, err := answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Port, error) {
 		all, faults := []apitype.Port{}, p.portFaults()
-		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) { all = append(all, p.portStatus(t, a, faults)) })
+		p.eachAddress(func(t *core.Tree, a *tree.Address) { all = append(all, p.portStatus(t, a, faults)) })
 		return all, nil
 	})
 	if err == nil {
@@ -90,7 +90,7 @@ func (s *Server) markNotReady(ctx context.Context, ports []apitype.Port) {
 	}
 }
 
-func (p *stateReader) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {
+func (p *stateReader) eachAddress(visit func(*core.Tree, *tree.Address)) {
 	for _, name := range p.treeNames() {
 		t := p.v.Tree(name)
 		for _, a := range t.Addresses() {
@@ -101,7 +101,7 @@ func (p *stateReader) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {
 	}
 }
 
-func (p *stateReader) portStatus(t *supervisor.Tree, a *tree.Address, faults map[string][]apitype.Refusal) apitype.Port {
+func (p *stateReader) portStatus(t *core.Tree, a *tree.Address, faults map[string][]apitype.Refusal) apitype.Port {
 	port := apitype.Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []apitype.PortBackend{}, Faults: faults[a.ID()]}
 	backends, wanted := t.Backends(a.Path)
 	for _, b := range backends {
@@ -175,7 +175,7 @@ func (p *stateReader) addressesOf(path string) *[]apitype.PortAddress {
 }
 
 // portsOf returns the ports that a child has, and those that it uses.
-func (p *stateReader) portsOf(t *supervisor.Tree, path string) (all []apitype.Port) {
+func (p *stateReader) portsOf(t *core.Tree, path string) (all []apitype.Port) {
 	var faults map[string][]apitype.Refusal
 	add := func(a *tree.Address) {
 		if faults == nil {
@@ -201,7 +201,7 @@ func (p *stateReader) portsOf(t *supervisor.Tree, path string) (all []apitype.Po
 func (s *Server) getTargets(ctx context.Context, in *targetsInput) (*answer[[]Target], error) {
 	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Target, error) {
 		all := []Target{}
-		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) {
+		p.eachAddress(func(t *core.Tree, a *tree.Address) {
 			if backends, wanted := t.Backends(a.Path); wanted && a.Protocol != tree.ProtocolUDP && cmp.Or(in.Port, a.Name) == a.Name {
 				all = append(all, p.prometheusTargets(a, backends)...)
 			}

@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/status/revision"
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -53,7 +53,7 @@ func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]
 }
 
 // newFileVersion describes how a revision was applied. origin may be nil.
-func (p *stateReader) newFileVersion(number int, origin *supervisor.Origin) apitype.FileVersion {
+func (p *stateReader) newFileVersion(number int, origin *core.Origin) apitype.FileVersion {
 	if origin == nil {
 		return apitype.FileVersion{Number: number}
 	}
@@ -148,7 +148,7 @@ func (s *Server) getRevisionDiff(ctx context.Context, in *diffInput) (*answer[ap
 }
 
 // findRevision returns the spec of a current or previous revision.
-func findRevision(t *supervisor.Tree, number int) (*tree.Spec, error) {
+func findRevision(t *core.Tree, number int) (*tree.Spec, error) {
 	if number == t.Version() {
 		return new(t.Spec()), nil
 	}

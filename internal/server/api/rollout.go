@@ -7,14 +7,14 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
 // maxListedPaths limits how many children an answer names.
 const maxListedPaths = 100
 
-func (p *stateReader) rolloutStatus(t *supervisor.Tree) *apitype.Rollout {
+func (p *stateReader) rolloutStatus(t *core.Tree) *apitype.Rollout {
 	r, ok := t.Rollout()
 	if !ok {
 		return nil
@@ -42,7 +42,7 @@ func (p *stateReader) rolloutStatus(t *supervisor.Tree) *apitype.Rollout {
 }
 
 // listSkipped returns the first of the finished children that a rollback did not run again.
-func listSkipped(t *supervisor.Tree) []string {
+func listSkipped(t *core.Tree) []string {
 	paths := t.Skipped()
 	return paths[:min(len(paths), maxListedPaths)]
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -21,7 +21,7 @@ func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[apitype
 }
 
 // isScalable reports whether a path has instances whose number scale can change.
-func isScalable(v fsm.View, t *supervisor.Tree, path string) bool {
+func isScalable(v fsm.View, t *core.Tree, path string) bool {
 	c, found := t.Find(path)
 	return found && c.Spec() != nil && !c.Spec().IsNamedPool() && (c.Spec().Pool != nil || c.Spec().Replicas > 0)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/fields"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -245,7 +245,7 @@ func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb,
 
 // previousRevision returns an earlier file of a tree. If version is 0, that is the most recent earlier file
 // whose update was complete. It returns an empty Spec if that file is not stored.
-func previousRevision(t *supervisor.Tree, version int) tree.Spec {
+func previousRevision(t *core.Tree, version int) tree.Spec {
 	all := t.Versions()
 	for i := len(all) - 1; i >= 0; i-- {
 		if version == 0 && !all[i].Unfinished || all[i].Number == version {

@@ -4,7 +4,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/fields"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -30,7 +30,7 @@ func (s *Server) checkChangeRights(rights access.Rights, change fields.Change) e
 }
 
 // findSecretsOfRestic returns the secrets that restic gets in any stored revision, because a rollback can bring each back.
-func findSecretsOfRestic(t *supervisor.Tree) map[string]bool {
+func findSecretsOfRestic(t *core.Tree) map[string]bool {
 	files := []tree.Spec{t.Spec()}
 	if rollback := t.RollbackSpec(); rollback != nil {
 		files = append(files, *rollback)

@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/status/brokenlink"
-	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/supervisor/breaker"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -278,7 +278,7 @@ func (p *stateReader) treeStatuses() []apitype.TreeStatus {
 
 // treeStatus returns the status of a tree. The reasons of its children are complete only when
 // readStateFor returns.
-func (p *stateReader) treeStatus(t *supervisor.Tree, withSupervisors bool) apitype.TreeStatus {
+func (p *stateReader) treeStatus(t *core.Tree, withSupervisors bool) apitype.TreeStatus {
 	st := apitype.TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []apitype.ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
 	st.CheckedAnswers = t.CheckedAnswers()
 	st.Revision = t.Version()
@@ -293,13 +293,13 @@ func (p *stateReader) treeStatus(t *supervisor.Tree, withSupervisors bool) apity
 	}
 	size, _ := t.Size()
 	st.Children = slices.Grow(st.Children, size)
-	reasons := make([]supervisor.Reason, 0, size)
-	t.EachStatus(func(c tree.Status, r supervisor.Reason) {
+	reasons := make([]core.Reason, 0, size)
+	t.EachStatus(func(c tree.Status, r core.Reason) {
 		if c.Supervisor && !withSupervisors {
 			return
 		}
 		if p.leaderless != nil && c.Node == p.leaderless.self { // correctLocalChild may replace the reason
-			c.Reason, r = r.String(), supervisor.Reason{}
+			c.Reason, r = r.String(), core.Reason{}
 		}
 		child := p.childStatus(c)
 		child.Strategy = strategies[c.Path]
@@ -415,7 +415,7 @@ func (p *stateReader) wallTime(at time.Duration) time.Time {
 }
 
 // findChild returns the status of a worker, a supervisor or a tree.
-func (p *stateReader) findChild(path string) (*supervisor.Tree, tree.Status, error) {
+func (p *stateReader) findChild(path string) (*core.Tree, tree.Status, error) {
 	name := tree.TreeName(path)
 	t := p.v.Tree(name)
 	if t == nil {
@@ -476,7 +476,7 @@ func (p *stateReader) currentEpoch(path string) (apitype.Epoch, error) {
 	return e, nil
 }
 
-func (p *stateReader) supervisorStrategy(t *supervisor.Tree, path string) string {
+func (p *stateReader) supervisorStrategy(t *core.Tree, path string) string {
 	spec := t.Shape()
 	if path == spec.Name {
 		return string(spec.Strategy)

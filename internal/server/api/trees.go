@@ -15,7 +15,7 @@ import (
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/model/applynote"
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -187,7 +187,7 @@ func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec)
 			why, absent = t.NotUp(path)
 		}
 		if other := others[name]; other != nil && absent {
-			if t, err := supervisor.NewTree(*other); err == nil {
+			if t, err := core.NewTree(*other); err == nil {
 				why, absent = t.NotUp(path)
 			}
 		}

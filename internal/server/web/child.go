@@ -14,12 +14,12 @@ import (
 	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/eventcode"
 	"github.com/selfware/selfware/internal/status/usage"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
-func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline) {
+func (p *page) describeWorker(h *head, t *core.Tree, c core.Outline) {
 	does := map[tree.Phase]string{
 		tree.PhaseRunning: "runs", tree.PhaseStarting: "starts", tree.PhaseStopping: "stops", tree.PhaseBackoff: "waits to restart",
 		tree.PhasePending: "waits to start", tree.PhaseAway: "waits for its node", tree.PhaseFailed: "has failed", tree.PhaseFinished: "has finished",
@@ -58,7 +58,7 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 	}
 }
 
-func waitsForEarlierChildren(c supervisor.Outline) bool {
+func waitsForEarlierChildren(c core.Outline) bool {
 	return c.Phase == tree.PhaseStarting && c.Below.Queued()
 }
 
@@ -75,7 +75,7 @@ func (f *frame) addWhyStarting(ctx context.Context, h *head, path string) {
 }
 
 // workerFacts says what a worker runs. Only viewers who may read tree files get its command and its folder.
-func (p *page) workerFacts(t *supervisor.Tree, c supervisor.Outline) (facts []fact) {
+func (p *page) workerFacts(t *core.Tree, c core.Outline) (facts []fact) {
 	switch {
 	case c.Revision == t.Version():
 		facts = append(facts, fact{Label: "Revision", Value: fmt.Sprintf("%d (current)", c.Revision)})
@@ -110,7 +110,7 @@ func formatMemoryUsage(u *usage.ChildUsage) string {
 }
 
 // addWorkerBlocks adds the blocks below the headline of a worker's page.
-func (p *page) addWorkerBlocks(t *supervisor.Tree, c supervisor.Outline) {
+func (p *page) addWorkerBlocks(t *core.Tree, c core.Outline) {
 	history := t.History(c.Path)
 	p.addBlock("facts", p.workerFacts(t, c))
 	p.addWorkerCharts(t, c, history)
@@ -127,7 +127,7 @@ func (p *page) addWorkerBlocks(t *supervisor.Tree, c supervisor.Outline) {
 }
 
 // addWorkerStory adds the decisions about a worker, and its log.
-func (p *page) addWorkerStory(t *supervisor.Tree, c supervisor.Outline, history []tree.Decision) {
+func (p *page) addWorkerStory(t *core.Tree, c core.Outline, history []tree.Decision) {
 	why := new(workerHistory)
 	for i, d := range slices.Backward(history) {
 		if d.Verdict == tree.VerdictUp && i < len(history)-1 {
@@ -167,7 +167,7 @@ type restartLimitRow struct {
 	Then   string
 }
 
-func (p *page) describeRestartLimits(ladder []supervisor.Rung) (b restartLimits) {
+func (p *page) describeRestartLimits(ladder []core.Rung) (b restartLimits) {
 	if len(ladder) == 0 {
 		return restartLimits{Next: "It has no restart limit: its supervisor does not restart it after a crash."}
 	}
@@ -185,14 +185,14 @@ func (p *page) describeRestartLimits(ladder []supervisor.Rung) (b restartLimits)
 		b.Rungs = append(b.Rungs, row)
 	}
 	next := b.Rungs[len(ladder)-1].Then
-	if i := slices.IndexFunc(ladder, func(r supervisor.Rung) bool { return !r.Budget.Spent() }); i >= 0 {
+	if i := slices.IndexFunc(ladder, func(r core.Rung) bool { return !r.Budget.Spent() }); i >= 0 {
 		next = describeRestart(ladder[i])
 	}
 	b.Next = "At the next crash, " + next + "."
 	return b
 }
 
-func describeRestart(r supervisor.Rung) string {
+func describeRestart(r core.Rung) string {
 	text := r.Path + " restarts " + formatBackoff(r.Delay)
 	if r.Workers > 1 {
 		text += ", " + formatChildCount(r.Workers) + " in all"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -23,7 +23,7 @@ func (d dependency) TargetURL() string {
 	return pathURL(path)
 }
 
-func (p *page) dependenciesOf(t *supervisor.Tree, top supervisor.Inspected) (all []dependency) {
+func (p *page) dependenciesOf(t *core.Tree, top core.Inspected) (all []dependency) {
 	if top.Path() == t.Name() {
 		for _, path := range t.Spec().After {
 			all = append(all, dependency{User: t.Name(), Target: path, After: true})

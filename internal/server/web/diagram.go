@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -56,10 +56,10 @@ func (f fold) Percent() int { return percentOf(float64(f.Up), float64(f.All)) }
 
 // drawTree draws a supervisor and at most maxBoxes children below it. It goes level by level, so the upper levels are
 // the last to be folded.
-func (p *page) drawTree(t *supervisor.Tree, top supervisor.Inspected, maxBoxes int) diagram {
+func (p *page) drawTree(t *core.Tree, top core.Inspected, maxBoxes int) diagram {
 	type openBranch struct {
 		*branch
-		child  supervisor.Inspected
+		child  core.Inspected
 		column int
 	}
 	d := diagram{Root: &branch{Box: p.boxOf(t, top)}}
@@ -80,12 +80,12 @@ func (p *page) drawTree(t *supervisor.Tree, top supervisor.Inspected, maxBoxes i
 	return d
 }
 
-func hasInstances(c supervisor.Inspected) bool {
+func hasInstances(c core.Inspected) bool {
 	return c.Spec() != nil && !c.Worker() && (c.Spec().Replicas > 0 || c.Spec().Pool != nil || c.Spec().EachNode)
 }
 
 // chooseChildrenToDraw returns the indexes of the children that get a box, in start order.
-func (p *page) chooseChildrenToDraw(parent supervisor.Inspected, room int) (chosen []int) {
+func (p *page) chooseChildrenToDraw(parent core.Inspected, room int) (chosen []int) {
 	if parent.Len() <= room && (parent.Len() <= maxInstances || !hasInstances(parent)) {
 		for i := range parent.Len() {
 			chosen = append(chosen, i)
@@ -106,7 +106,7 @@ func (p *page) chooseChildrenToDraw(parent supervisor.Inspected, room int) (chos
 	return chosen
 }
 
-func (p *page) foldChildren(t *supervisor.Tree, parent supervisor.Inspected, drawn []int) (f fold) {
+func (p *page) foldChildren(t *core.Tree, parent core.Inspected, drawn []int) (f fold) {
 	var worst shape
 	for i := range parent.Len() {
 		if slices.Contains(drawn, i) {
@@ -132,7 +132,7 @@ func (p *page) foldChildren(t *supervisor.Tree, parent supervisor.Inspected, dra
 	return f
 }
 
-func (p *page) boxOf(t *supervisor.Tree, child supervisor.Inspected) box {
+func (p *page) boxOf(t *core.Tree, child core.Inspected) box {
 	c, _ := t.Outline(child.Path(), p.moment.Now)
 	b := box{Shape: p.shapeOf(c.Status), Path: c.Path, Name: path.Base(c.Path)}
 	switch {
@@ -167,7 +167,7 @@ func describeStrategy(s tree.Strategy) string {
 }
 
 // describeInstances says how many instances a child has, without the extra instances of an update.
-func (p *page) describeInstances(t *supervisor.Tree, c supervisor.Inspected) string {
+func (p *page) describeInstances(t *core.Tree, c core.Inspected) string {
 	switch n := p.countWorkers(t, c).All; {
 	case c.Spec().EachNode:
 		return "on each node"

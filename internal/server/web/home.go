@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -103,7 +103,7 @@ func (p *page) buildNodeCards() (all nodeCards) {
 	return all
 }
 
-func (p *page) addChip(card *nodeCard, treeName string, c supervisor.Inspected) {
+func (p *page) addChip(card *nodeCard, treeName string, c core.Inspected) {
 	s, _ := p.cellOf(c)
 	switch last := len(card.Chips) - 1; {
 	case card.Summary.Children <= maxChips:

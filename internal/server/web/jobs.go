@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -24,7 +24,7 @@ var shapesOfRuns = map[tree.RunStatus]shape{
 	tree.RunRunning: shapeStarting, tree.RunStarting: shapeStarting, tree.RunQueued: shapeWaiting,
 }
 
-func (p *page) describeJob(j supervisor.Job) jobRow {
+func (p *page) describeJob(j core.Job) jobRow {
 	keys := j.Spec().Job
 	row := jobRow{Shape: shapeStopped, Path: j.Path(), Schedule: strings.TrimSpace(keys.Schedule + " " + keys.TimeZone), Result: "no run yet"}
 	switch {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -123,7 +123,7 @@ func axisTicks(from, to time.Time, width float64) (all []tick) {
 // has repeated decisions that are stored as one, the decisions come from the events. Older decisions are
 // added from the history, back to the first repeated one.
 func (p *page) decisionsOf(path string, history []tree.Decision) (all []*tree.Decision) {
-	if len(history) >= supervisor.HistoryLimit || slices.ContainsFunc(history, func(d tree.Decision) bool { return d.Times() > 1 }) {
+	if len(history) >= core.HistoryLimit || slices.ContainsFunc(history, func(d tree.Decision) bool { return d.Times() > 1 }) {
 		for r := range p.recordsSince(time.Time{}) {
 			if r.Decision != nil && r.Decision.Path == path {
 				all = append(all, r.Decision)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -73,7 +73,7 @@ type treeRow struct {
 // workerCounts counts the workers that are running, that should run, that are down, and all workers.
 type workerCounts struct{ Up, Wanted, Down, All int }
 
-func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected, isNodeLost bool) {
+func (n *workerCounts) countWorker(t *core.Tree, c core.Inspected, isNodeLost bool) {
 	if !c.Worker() || t.IsExtra(c) {
 		return
 	}
@@ -88,7 +88,7 @@ func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected, i
 	}
 }
 
-func (p *page) countWorkers(t *supervisor.Tree, top supervisor.Inspected) (n workerCounts) {
+func (p *page) countWorkers(t *core.Tree, top core.Inspected) (n workerCounts) {
 	for c := range top.All() {
 		n.countWorker(t, c, p.isLost(c.Node()))
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -101,7 +101,7 @@ func (p *page) buildNodePage(name string) {
 		p.addBlock("node-list", nodeList{Rows: []nodeRow{row}})
 		p.addPortsBlock(p.publishedPorts(), []*fsm.Node{n})
 	}
-	p.addBlock("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
+	p.addBlock("children", p.listChildren("Children", func(yield func(core.Inspected) bool) {
 		for _, name := range p.treeNames() {
 			for c := range p.v.Tree(name).Inspect() {
 				if c.Node() == n.ID && p.isPlaced(c) && !yield(c) {
@@ -114,7 +114,7 @@ func (p *page) buildNodePage(name string) {
 }
 
 // isPlaced reports whether a child is on the node c.Node now. Otherwise that is only where it last ran.
-func (p *page) isPlaced(c supervisor.Inspected) bool {
+func (p *page) isPlaced(c core.Inspected) bool {
 	return c.Worker() && (c.Phase() == tree.PhaseRunning || p.v.Where()[c.Path()] != "")
 }
 

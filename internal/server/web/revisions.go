@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/status/revision"
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -36,7 +36,7 @@ type updateProgress struct {
 }
 
 // describeUpdate returns the update of a tree, or nil if it has none.
-func (p *page) describeUpdate(t *supervisor.Tree) *updateProgress {
+func (p *page) describeUpdate(t *core.Tree) *updateProgress {
 	r, ok := t.Rollout()
 	if !ok || r.Phase == tree.RolloutReverted {
 		return nil
@@ -66,7 +66,7 @@ func (p *page) describeUpdate(t *supervisor.Tree) *updateProgress {
 }
 
 // addUpdateBlock shows the update of a tree, which must have one, with its buttons.
-func (p *page) addUpdateBlock(t *supervisor.Tree) {
+func (p *page) addUpdateBlock(t *core.Tree) {
 	u := p.describeUpdate(t)
 	r, _ := t.Rollout()
 	var buttons head
@@ -108,7 +108,7 @@ type revisionDiff struct {
 type diffLine struct{ Path, Key, Old, New string }
 
 // addRevisionsBlock lists the revisions that are kept, the newest first.
-func (p *page) addRevisionsBlock(t *supervisor.Tree) {
+func (p *page) addRevisionsBlock(t *core.Tree) {
 	rows, specs := []revisionRow{p.describeRevision(t.Version(), t.Origin())}, []tree.Spec{t.Spec()}
 	rows[0].Current = true
 	for _, v := range slices.Backward(t.Versions()) {
@@ -135,7 +135,7 @@ func (p *page) addRevisionsBlock(t *supervisor.Tree) {
 }
 
 // describeRevision says how a revision was applied. origin may be nil.
-func (p *page) describeRevision(number int, origin *supervisor.Origin) revisionRow {
+func (p *page) describeRevision(number int, origin *core.Origin) revisionRow {
 	if origin == nil {
 		return revisionRow{Number: number}
 	}
@@ -144,7 +144,7 @@ func (p *page) describeRevision(number int, origin *supervisor.Origin) revisionR
 
 // warnAboutRevision says why a previous revision may not work, or returns "". A failure is stored with the rollback that
 // it has caused, which is the next revision.
-func (p *page) warnAboutRevision(t *supervisor.Tree, number int) string {
+func (p *page) warnAboutRevision(t *core.Tree, number int) string {
 	next := t.Origin()
 	for _, v := range slices.Backward(t.Versions()) {
 		switch {
@@ -184,7 +184,7 @@ func (p *page) compareRevisions(from, to *tree.Spec, number int) (d revisionDiff
 
 type treeFile struct{ Text, Note, Command string }
 
-func (p *page) addTreeFileBlock(t *supervisor.Tree) {
+func (p *page) addTreeFileBlock(t *core.Tree) {
 	file, current := &treeFile{Note: "You need the role operate to read tree files."}, t.Spec()
 	p.addBlock("file", file)
 	if p.rights.Role >= access.Operate {

@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/sitestatus"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/view"
 )
 
@@ -38,7 +38,7 @@ type siteRow struct {
 
 // addSitesBlock lists at most limit of the URLs at or below a path, or of all trees if path is empty. With a tree, it also adds
 // the charts of these URLs. It adds nothing if there are none.
-func (p *page) addSitesBlock(t *supervisor.Tree, path string, limit int) {
+func (p *page) addSitesBlock(t *core.Tree, path string, limit int) {
 	all := slices.DeleteFunc(sitestatus.List(p.v, p.rights.Tree, nil), func(st sitestatus.Status) bool {
 		return st.RedirectTo != "" || !isAtOrBelow(path, st.Child())
 	})

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // This file shows a large tree, with a small cell for each child instead of a row.
@@ -51,7 +51,7 @@ func (s strip) Cells() string {
 	return string(s.runs) + strconv.Itoa(s.length) + string(rune(s.letter))
 }
 
-func (p *page) cellOf(c supervisor.Inspected) (shape, byte) {
+func (p *page) cellOf(c core.Inspected) (shape, byte) {
 	s := shapeOfPhase(c.Phase())
 	if reason, _ := c.NotReady(); reason != "" {
 		s = shapeWaiting
@@ -70,7 +70,7 @@ func (p *page) cellOf(c supervisor.Inspected) (shape, byte) {
 	return s, cellWaiting
 }
 
-func (p *page) addLargeTreeBlocks(t *supervisor.Tree, top supervisor.Outline) {
+func (p *page) addLargeTreeBlocks(t *core.Tree, top core.Outline) {
 	show := p.query.Get("show")
 	var tabs []link
 	for _, tab := range [][2]string{{"by supervisor", ""}, {"by node", "nodes"}, {"all children", "all"}} {
@@ -78,7 +78,7 @@ func (p *page) addLargeTreeBlocks(t *supervisor.Tree, top supervisor.Outline) {
 	}
 	if show == "all" {
 		p.addBlock("strips", stripSection{Tabs: tabs})
-		p.addBlock("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
+		p.addBlock("children", p.listChildren("Children", func(yield func(core.Inspected) bool) {
 			for c := range top.Below.All() {
 				if c.Worker() && !yield(c) {
 					return
@@ -99,9 +99,9 @@ type stripSection struct {
 
 // buildStrips groups the workers into strips. It also returns the workers that have a problem or are not
 // up yet, the worst first.
-func (p *page) buildStrips(t *supervisor.Tree, top supervisor.Outline, byNode bool) (stripTable, []supervisor.Inspected) {
+func (p *page) buildStrips(t *core.Tree, top core.Outline, byNode bool) (stripTable, []core.Inspected) {
 	var rows []strip
-	var troubled [3][]supervisor.Inspected
+	var troubled [3][]core.Inspected
 	at, last := make(map[string]int), -1
 	for c := range top.Below.All() {
 		if !c.Worker() {
@@ -128,7 +128,7 @@ func (p *page) buildStrips(t *supervisor.Tree, top supervisor.Outline, byNode bo
 	return p.labelStrips(t, rows, byNode), slices.Concat(troubled[2], troubled[1], troubled[0])
 }
 
-func (p *page) labelStrips(t *supervisor.Tree, rows []strip, byNode bool) stripTable {
+func (p *page) labelStrips(t *core.Tree, rows []strip, byNode bool) stripTable {
 	table := stripTable{By: "supervisor"}
 	if byNode {
 		table.By = "node"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -82,7 +82,7 @@ func (p *page) addTreeTabs(h *head, path string) (selected string) {
 	return selected
 }
 
-func (p *page) addSupervisorBlocks(t *supervisor.Tree, c supervisor.Outline, n workerCounts) {
+func (p *page) addSupervisorBlocks(t *core.Tree, c core.Outline, n workerCounts) {
 	if n.All <= smallTree {
 		p.addBlock("diagram", p.drawTree(t, c.Below, maxBoxesOfTree))
 		p.addServiceBlocks(t, c)
@@ -95,7 +95,7 @@ func (p *page) addSupervisorBlocks(t *supervisor.Tree, c supervisor.Outline, n w
 }
 
 // pathHead begins a headline with links to the supervisors above.
-func (p *page) pathHead(t *supervisor.Tree, c supervisor.Outline) head {
+func (p *page) pathHead(t *core.Tree, c core.Outline) head {
 	h, parts := head{Shape: p.shapeOf(c.Status)}, strings.Split(c.Path, "/")
 	for i, name := range parts[:len(parts)-1] {
 		h.Above = append(h.Above, link{Text: name, URL: pathURL(strings.Join(parts[:i+1], "/"))})
@@ -152,7 +152,7 @@ func (p *page) describeState(st tree.Status) string {
 	return string(st.Phase)
 }
 
-func describeSupervisor(h *head, c supervisor.Outline, n workerCounts) {
+func describeSupervisor(h *head, c core.Outline, n workerCounts) {
 	if n.Wanted == 0 && c.Phase != tree.PhaseRunning {
 		h.Headline += " is " + string(c.Phase)
 	} else {
@@ -171,7 +171,7 @@ func describeSupervisor(h *head, c supervisor.Outline, n workerCounts) {
 	}
 }
 
-func hasOnlySupervisors(parent supervisor.Inspected) bool {
+func hasOnlySupervisors(parent core.Inspected) bool {
 	for i := range parent.Len() {
 		if child := parent.Child(i); child.Worker() || hasInstances(child) {
 			return false
@@ -186,7 +186,7 @@ func isDown(p tree.Phase) bool {
 }
 
 // offerChildActions adds the actions that would change something.
-func (p *page) offerChildActions(h *head, t *supervisor.Tree, c supervisor.Outline, n workerCounts) {
+func (p *page) offerChildActions(h *head, t *core.Tree, c core.Outline, n workerCounts) {
 	down := isDown(c.Phase)
 	_, job := t.Job(c.Path)
 	found, exists := t.Find(c.Path)
@@ -273,7 +273,7 @@ func (p *page) childRow(path string, explained *int) childRow {
 }
 
 // wholeTreeTable returns a row for everything below a supervisor, in start order.
-func (p *page) wholeTreeTable(top supervisor.Outline) (table childTable) {
+func (p *page) wholeTreeTable(top core.Outline) (table childTable) {
 	table.Heading = "Children"
 	explained := 0
 	for c := range top.Below.All() {
@@ -287,7 +287,7 @@ func (p *page) wholeTreeTable(top supervisor.Outline) (table childTable) {
 }
 
 // listChildren returns one page of some workers.
-func (p *page) listChildren(heading string, some iter.Seq[supervisor.Inspected]) childTable {
+func (p *page) listChildren(heading string, some iter.Seq[core.Inspected]) childTable {
 	total, i, explained := 0, 0, 0
 	for range some {
 		total++
@@ -307,7 +307,7 @@ func (p *page) listChildren(heading string, some iter.Seq[supervisor.Inspected])
 }
 
 // addServiceBlocks lists the dependencies, ports, jobs and volumes at or below a child. An empty list gets no block.
-func (p *page) addServiceBlocks(t *supervisor.Tree, c supervisor.Outline) {
+func (p *page) addServiceBlocks(t *core.Tree, c core.Outline) {
 	addTable(p, "dependencies", p.dependenciesOf(t, c.Below), p.describeDependency)
 	var addresses []tree.Address
 	for _, a := range t.Addresses() {
@@ -317,7 +317,7 @@ func (p *page) addServiceBlocks(t *supervisor.Tree, c supervisor.Outline) {
 		}
 	}
 	p.addPortsBlock(addresses, p.v.Nodes())
-	jobs := slices.DeleteFunc(slices.Collect(t.Jobs()), func(j supervisor.Job) bool { return !isAtOrBelow(c.Path, j.Path()) })
+	jobs := slices.DeleteFunc(slices.Collect(t.Jobs()), func(j core.Job) bool { return !isAtOrBelow(c.Path, j.Path()) })
 	addTable(p, "jobs", jobs, p.describeJob)
 	p.addVolumesBlock(c.Path)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/usagehistory"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -71,7 +71,7 @@ type plot struct {
 	HasLimit       bool // the top of the scale is a limit
 }
 
-func (p *page) addWorkerCharts(t *supervisor.Tree, c supervisor.Outline, history []tree.Decision) {
+func (p *page) addWorkerCharts(t *core.Tree, c core.Outline, history []tree.Decision) {
 	s := chartSubject{path: c.Path, limitName: "limit"}
 	if u := p.usageOf(c.Status); u != nil && u.Waiting == "" {
 		s.current = &usagePoint{at: p.list.Now, cpu: u.CPU, memory: float64(u.Memory)}
@@ -118,8 +118,8 @@ func (s *chartSubject) markRestart(d *tree.Decision, at time.Time) {
 	s.events = append(s.events, chartEvent{at, m})
 }
 
-func (s *chartSubject) markDeploys(t *supervisor.Tree) {
-	for _, v := range append(slices.Clone(t.Versions()), supervisor.Version{Number: t.Version(), Origin: t.Origin()}) {
+func (s *chartSubject) markDeploys(t *core.Tree) {
+	for _, v := range append(slices.Clone(t.Versions()), core.Version{Number: t.Version(), Origin: t.Origin()}) {
 		if v.Origin != nil {
 			s.events = append(s.events, chartEvent{v.Origin.At.Time(), mark{Shape: shapeDeploy, Text: fmt.Sprintf("%s, revision %d", t.Name(), v.Number)}})
 		}

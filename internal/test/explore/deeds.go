@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -71,7 +71,7 @@ func silent(*world, move) string { return "" }
 // listBegin: a life begins once on a node, when the one before is gone there, and an
 // exclusive one under the node's lease.
 func listBegin(w *world, emit func(who, host, arg int)) {
-	w.workers(func(k int, _ *supervisor.NodeState) {
+	w.workers(func(k int, _ *core.NodeState) {
 		for h := range w.scope.hosts {
 			x := &w.hosts[h]
 			if x.reach == dead {
@@ -190,7 +190,7 @@ func doHalt(w *world, m move) error {
 
 // listDisown: a node is ordered to stop, or to begin again, what it does not have.
 func listDisown(w *world, emit func(who, host, arg int)) {
-	w.workers(func(k int, _ *supervisor.NodeState) {
+	w.workers(func(k int, _ *core.NodeState) {
 		for h := range w.scope.hosts {
 			if w.hosts[h].reach != up {
 				continue
@@ -348,7 +348,7 @@ func listLapse(w *world, emit func(who, host, arg int)) {
 	if w.left.losses == 0 {
 		return
 	}
-	w.workers(func(k int, _ *supervisor.NodeState) {
+	w.workers(func(k int, _ *core.NodeState) {
 		for h := range w.scope.hosts {
 			if w.hosts[h].reach != up {
 				continue

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -50,7 +50,7 @@ func (w *world) eligible(h int) bool {
 
 // fits: a waiting life may go there. A node that an operator named is held to as long as
 // it can be had, and nodes to be avoided are taken if there is no other.
-func (w *world) fits(n *supervisor.NodeState, h int) bool {
+func (w *world) fits(n *core.NodeState, h int) bool {
 	l := &n.Life
 	if home := w.family()[w.by[n.Path]].home; home != "" {
 		return home == hostNames[h] && w.eligible(h)
@@ -73,7 +73,7 @@ func (w *world) fits(n *supervisor.NodeState, h int) bool {
 }
 
 func listPlace(w *world, emit func(who, host, arg int)) {
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		if n.Life.Phase != tree.PhasePending {
 			return
 		}
@@ -143,7 +143,7 @@ func listFault(from ...reach) func(w *world, emit func(who, host, arg int)) {
 func doCut(w *world, m move) error {
 	w.left.losses--
 	x := &w.hosts[m.host]
-	w.workers(func(k int, _ *supervisor.NodeState) {
+	w.workers(func(k int, _ *core.NodeState) {
 		if o, ok := w.ordered(k, m.host); ok {
 			x.orders = append(x.orders, o)
 		}

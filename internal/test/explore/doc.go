@@ -44,7 +44,7 @@
 // up to exchanging them. So each scope has finitely many, and is closed when all of them
 // have been visited; a limit on their number leaves it bounded, which the figures say.
 // The search is breadth-first: the story of a violation is as short as can be, and is
-// printed as a script for supervisor/testdata.
+// printed as a script for supervisor/core/testdata.
 //
 // # What is judged
 //

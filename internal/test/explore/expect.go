@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -58,7 +58,7 @@ func (w *world) expect(in tree.Input) *due {
 
 // tries: the child has a new spec that it has yet to stand the test of, and its failure
 // gives the tree the former one back.
-func (w *world) tries(k int, n *supervisor.NodeState) bool {
+func (w *world) tries(k int, n *core.NodeState) bool {
 	r := w.st.Rollout
 	if n.Watch == nil || r == nil || r.Phase != tree.RolloutUpdating {
 		return false
@@ -69,7 +69,7 @@ func (w *world) tries(k int, n *supervisor.NodeState) bool {
 
 // runsUnprovenChange reports whether the worker k runs a change that is being rolled out or rolled back. An instance
 // does so until all instances of its child have the change. Below level 2 that makes no difference.
-func (w *world) runsUnprovenChange(k int, n *supervisor.NodeState) bool {
+func (w *world) runsUnprovenChange(k int, n *core.NodeState) bool {
 	r := w.st.Rollout
 	if rulesLevel < 2 || r == nil || r.Phase == tree.RolloutReverted {
 		return false
@@ -322,7 +322,7 @@ func (w *world) blank(k int) {
 }
 
 // downIn tells whether a supervisor does not run.
-func (w *world) downIn(st *supervisor.State, variant, k int) bool {
+func (w *world) downIn(st *core.State, variant, k int) bool {
 	if k == 0 {
 		return st.Down != ""
 	}

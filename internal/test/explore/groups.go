@@ -1,7 +1,7 @@
 package main
 
 import (
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -34,7 +34,7 @@ func (w *world) judgeGroup(e *event) {
 		return
 	}
 	e.fates = fates
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		if old := w.nodeOf(e.before, e.variant, k); old != nil && w.family()[k].in {
 			w.judgeFate(e, k, n, old, fates[k])
 		}
@@ -52,7 +52,7 @@ func (e *event) wakes() bool {
 	return false
 }
 
-func (w *world) judgeFate(e *event, k int, n, old *supervisor.NodeState, f fate) {
+func (w *world) judgeFate(e *event, k int, n, old *core.NodeState, f fate) {
 	l, was := &n.Life, &old.Life
 	inBatch := l.Epoch == e.at.Epoch() && l.Phase != tree.PhaseStopping ||
 		l.Phase == tree.PhaseStopping && l.Next == e.at.Epoch() && l.Then == tree.PhasePending
@@ -172,7 +172,7 @@ func (w *world) pass(e *event, y int, fresh bool, fates []fate) {
 
 // judgeTurns: an order is given when its turn has come, neither before nor after (P4).
 func (w *world) judgeTurns(e *event) {
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		l := &n.Life
 		given := false // before
 		if old := w.nodeOf(e.before, e.variant, k); old != nil && old.Life.Epoch == l.Epoch {

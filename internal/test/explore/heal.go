@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -82,7 +82,7 @@ func (w *world) healing() []string {
 
 // waits: a life is due later.
 func (w *world) waits() (later bool) {
-	w.workers(func(_ int, n *supervisor.NodeState) {
+	w.workers(func(_ int, n *core.NodeState) {
 		later = later || n.Life.Phase == tree.PhaseStarting && n.Life.NotBefore > w.now
 	})
 	if at, ok := w.tree.NextAt(); ok && at > w.now {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -29,7 +29,7 @@ func (w *world) violate(promise, format string, args ...any) {
 type event struct {
 	in        tree.Input
 	at        tree.Stamp
-	before    *supervisor.State
+	before    *core.State
 	variant   int // before
 	decisions []tree.Decision
 	due       *due       // what a failure must lead to; nil if it is none
@@ -48,7 +48,7 @@ func (w *world) judge(e *event) {
 	w.judgeRollout(e)
 	w.judgePauses(e)
 	w.judgeSize(e)
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		l := &n.Life
 		if w.stopped[k] && l.Phase != tree.PhaseStopped && !(l.Phase == tree.PhaseStopping && l.Then == tree.PhaseStopped) {
 			w.violate("P11", "%s was stopped by an operator and is %s, then %q", n.Path, l.Phase, l.Then)
@@ -90,7 +90,7 @@ func (w *world) judgeDecisions(e *event) {
 
 // judgeEpochs: they only grow, and a new one is that of the stamp, or of the stop before (P1).
 func (w *world) judgeEpochs(e *event) {
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		old := w.nodeOf(e.before, e.variant, k)
 		if old == nil || n.Life.Epoch == old.Life.Epoch {
 			return
@@ -248,7 +248,7 @@ func (w *world) repeats() {
 			w.repeat(w.restarted(s))
 		}
 	}
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		l := &n.Life
 		if old := w.past[k]; old != 0 && (old != l.Epoch || !held(n)) {
 			for _, what := range []tree.EventType{tree.EventExited, tree.EventStarted, tree.EventFenced} {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -42,12 +42,12 @@ type keyer struct {
 // they explain, or count what nobody decides on; Born is for other trees. Any other field
 // is part of the key.
 var (
-	stateRest = rest(reflect.TypeFor[supervisor.State](),
+	stateRest = rest(reflect.TypeFor[core.State](),
 		"Spec", "Failed", "FailedAt", "Deleting", "Down", "Begun", "Shared", "History", "Nodes", "Leaving", "Rollout", "Born", "Pause", "Scaled", "Deps", "Follows", "Unbegun", "Members",
 		"Versions", "Edits", "Origin")
-	nodeRest = rest(reflect.TypeFor[supervisor.NodeState](),
+	nodeRest = rest(reflect.TypeFor[core.NodeState](),
 		"Path", "Down", "Begun", "Window", "Shared", "Loans", "Tallies", "Life", "History", "Spec", "Asked", "Held", "Watch", "Born", "Pause")
-	lifeRest = rest(reflect.TypeOf(supervisor.NodeState{}.Life), "Away", "Asked", "Owed", "Bound",
+	lifeRest = rest(reflect.TypeOf(core.NodeState{}.Life), "Away", "Asked", "Owed", "Bound",
 		"Phase", "Epoch", "Node", "Last", "Avoid", "Only", "Released", "Halted", "Spawned", "PID", "NotBefore", "Delayed", "Start",
 		"Since", "Reason", "Next", "Then", "Stay", "Exclusive", "Generation", "Restarts", "Moves", "Crashes", "Alone")
 )
@@ -124,7 +124,7 @@ func (k *keyer) rank(e tree.Epoch) {
 
 // gather finds the epochs of a child: of its life, of its processes, and of what nodes
 // that are cut off were ordered. Each counts once.
-func (k *keyer) gather(n *supervisor.NodeState, i int) {
+func (k *keyer) gather(n *core.NodeState, i int) {
 	k.own = k.own[:0]
 	put := func(e tree.Epoch) {
 		if !slices.Contains(k.own, e) {
@@ -201,8 +201,8 @@ func (k *keyer) all(whole, swap bool) uint64 {
 }
 
 // tree writes what the state says of the tree as a whole.
-func (k *keyer) tree(st *supervisor.State) {
-	k.w.workers(func(_ int, n *supervisor.NodeState) {
+func (k *keyer) tree(st *core.State) {
+	k.w.workers(func(_ int, n *core.NodeState) {
 		if n.Life.Phase == tree.PhaseStopping && !slices.Contains(k.batches, n.Life.Next) {
 			k.batches = append(k.batches, n.Life.Next)
 		}
@@ -302,7 +302,7 @@ func (k *keyer) answers(i int) {
 	}
 }
 
-func (k *keyer) node(n *supervisor.NodeState, i int) {
+func (k *keyer) node(n *core.NodeState, i int) {
 	k.text(string(n.Down))
 	k.flags(n.Pause != nil)
 	k.batch(n.Begun)
@@ -361,7 +361,7 @@ func (k *keyer) rollout() {
 }
 
 // turn writes a child's place in a rollout. Times are of use until the longest wait is over.
-func (k *keyer) turn(n *supervisor.NodeState) {
+func (k *keyer) turn(n *core.NodeState) {
 	const longest = 3 * period
 	if h := n.Held; h != nil {
 		k.text(h.Program.Argv[0])
@@ -376,7 +376,7 @@ func (k *keyer) turn(n *supervisor.NodeState) {
 	}
 }
 
-func (k *keyer) life(n *supervisor.NodeState, i int) {
+func (k *keyer) life(n *core.NodeState, i int) {
 	l := &n.Life
 	k.text(string(l.Phase))
 	k.flags(l.Away, l.Asked, l.Owed)
@@ -412,7 +412,7 @@ func (k *keyer) life(n *supervisor.NodeState, i int) {
 
 // takesTurns reports whether instances may be waiting for each other.
 func (w *world) takesTurns() bool {
-	moves := func(n supervisor.NodeState) bool { return n.Move != nil }
+	moves := func(n core.NodeState) bool { return n.Move != nil }
 	return rulesLevel >= 2 && (w.pool != "" || w.each) && (w.st.Rollout != nil || slices.ContainsFunc(w.st.Nodes, moves))
 }
 

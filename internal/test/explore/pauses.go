@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -41,7 +41,7 @@ func (w *world) followPauses(e *event) {
 // judgePauses: what is paused before an input and after it goes on as it was, and nobody
 // waits for the end of a pause that is over (P11).
 func (w *world) judgePauses(e *event) {
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		l := &n.Life
 		waits := l.Phase == tree.PhasePaused || l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused
 		old := w.nodeOf(e.before, e.variant, k)
@@ -63,14 +63,14 @@ func (w *world) judgePauses(e *event) {
 }
 
 // dueNow: a life begins as soon as it may.
-func dueNow(n *supervisor.NodeState) bool {
+func dueNow(n *core.NodeState) bool {
 	l := &n.Life
 	return l.Phase == tree.PhasePending || l.Phase == tree.PhaseStarting && !l.Released ||
 		l.Phase == tree.PhaseStopping && l.Then == tree.PhasePending
 }
 
 // judgeCalm: k was paused before an input, and still is.
-func (w *world) judgeCalm(e *event, k int, n, old *supervisor.NodeState) {
+func (w *world) judgeCalm(e *event, k int, n, old *core.NodeState) {
 	l, was := &n.Life, &old.Life
 	_, o, ordered := w.tree.Order(n.Path)
 	switch {
@@ -171,5 +171,5 @@ func (w *world) resumed(e *event, fates []fate) {
 
 // heldBack: an edit waits for the end of a pause.
 func (e *event) heldBack() bool {
-	return slices.ContainsFunc(e.before.Nodes, func(n supervisor.NodeState) bool { return n.Held != nil })
+	return slices.ContainsFunc(e.before.Nodes, func(n core.NodeState) bool { return n.Held != nil })
 }

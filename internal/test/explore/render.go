@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// render writes a spec as the scripts of supervisor/testdata do.
+// render writes a spec as the scripts of supervisor/core/testdata do.
 func render(s *tree.Spec) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %s%s", s.Name, s.Strategy, renderPolicy(s.RestartPolicy))

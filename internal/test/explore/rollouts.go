@@ -1,7 +1,7 @@
 package main
 
 import (
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -17,7 +17,7 @@ func (w *world) judgeRollout(e *event) {
 		return
 	}
 	turns := make([]int, len(w.family()))
-	w.workers(func(k int, n *supervisor.NodeState) {
+	w.workers(func(k int, n *core.NodeState) {
 		if n.Watch == nil || n.Watch.New || !w.family()[k].in {
 			return
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -133,7 +133,7 @@ func (sc *scope) prepare() {
 
 // shaped is a spec with its instances.
 func (sc *scope) shaped(s *tree.Spec, size int) tree.Spec {
-	t, err := supervisor.NewTreeOn(*s, sc.members(nil))
+	t, err := core.NewTreeOn(*s, sc.members(nil))
 	if err == nil && s.Pool(sc.pool) != nil {
 		_, err = t.Step(tree.Scale{Path: sc.pool, Size: size}, tree.Stamp{})
 	}

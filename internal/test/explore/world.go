@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -82,10 +82,10 @@ type asked struct{ size, file int }
 // world is a tree and all it speaks to.
 type world struct {
 	*scope
-	tree *supervisor.Tree
+	tree *core.Tree
 	lent bool // tree is another world's, too, and not to be changed
 	// st is the tree's state, without what only explains.
-	st      supervisor.State
+	st      core.State
 	variant int // of the shapes
 	now     time.Duration
 	index   uint64
@@ -122,7 +122,7 @@ type world struct {
 // begin is the world before anything has happened, but that the tree is started.
 func (sc *scope) begin() *world {
 	w := &world{scope: sc, now: period, left: sc.limits}
-	t, err := supervisor.NewTreeOn(sc.specs[0], sc.members(nil))
+	t, err := core.NewTreeOn(sc.specs[0], sc.members(nil))
 	if err != nil {
 		panic(err)
 	}
@@ -141,7 +141,7 @@ func (sc *scope) begin() *world {
 }
 
 // lean drops what only explains: it does not follow a tree's way to a state.
-func lean(s supervisor.State) supervisor.State {
+func lean(s core.State) core.State {
 	s.History, s.Versions = nil, nil
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
@@ -162,8 +162,8 @@ func lean(s supervisor.State) supervisor.State {
 }
 
 // copied shares no memory with s that a tree changes.
-func copied(s supervisor.State) supervisor.State {
-	part := func(nodes []supervisor.NodeState) []supervisor.NodeState {
+func copied(s core.State) core.State {
+	part := func(nodes []core.NodeState) []core.NodeState {
 		nodes = slices.Clone(nodes)
 		for i := range nodes {
 			n := &nodes[i]
@@ -214,7 +214,7 @@ func (w *world) clone() *world {
 
 // wake makes the world's tree from its state, as a replica does from a snapshot (P8).
 func (w *world) wake() {
-	tree, err := supervisor.FromState(copied(w.st))
+	tree, err := core.FromState(copied(w.st))
 	if err != nil {
 		w.violate("P8", "%v", err)
 		return
@@ -227,9 +227,9 @@ func (w *world) wake() {
 func (w *world) family() []kin { return w.kin[w.variant] }
 
 // node is the tree's state of a child; nil if it has none, as of the root.
-func (w *world) node(k int) *supervisor.NodeState { return w.nodeOf(&w.st, w.variant, k) }
+func (w *world) node(k int) *core.NodeState { return w.nodeOf(&w.st, w.variant, k) }
 
-func (w *world) nodeOf(st *supervisor.State, variant, k int) *supervisor.NodeState {
+func (w *world) nodeOf(st *core.State, variant, k int) *core.NodeState {
 	x := &w.kin[variant][k]
 	if x.in {
 		if k == 0 {
@@ -256,7 +256,7 @@ func (w *world) worker(k int) bool {
 }
 
 // workers calls f with each worker that the tree has, those leaving included.
-func (w *world) workers(f func(k int, n *supervisor.NodeState)) {
+func (w *world) workers(f func(k int, n *core.NodeState)) {
 	for k := range w.family() {
 		if n := w.node(k); n != nil && w.worker(k) {
 			f(k, n)
@@ -265,13 +265,13 @@ func (w *world) workers(f func(k int, n *supervisor.NodeState)) {
 }
 
 // held tells whether a process of the child's life may exist, by the tree's word.
-func held(n *supervisor.NodeState) bool {
+func held(n *core.NodeState) bool {
 	l := &n.Life
 	return l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStopping || l.Phase == tree.PhaseStarting && l.Released
 }
 
 // settled: the child is where it stays.
-func settled(n *supervisor.NodeState) bool {
+func settled(n *core.NodeState) bool {
 	switch n.Life.Phase {
 	case tree.PhaseRunning, tree.PhaseFinished, tree.PhaseFailed, tree.PhaseStopped, tree.PhasePaused:
 		return true

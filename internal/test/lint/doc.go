@@ -5,7 +5,7 @@
 //
 //   - layers: which of our packages may import which, and which may import a
 //     third-party module. A package that is not listed is an error.
-//   - purity: tree, supervisor (except local*.go), placement and fsm use no clock,
+//   - purity: tree, supervisor/core, placement and fsm use no clock,
 //     randomness, goroutine, channel or I/O, and do not depend on the order of a map.
 //     A range over a map whose order does not matter says so in a comment on
 //     its line or the line above: "// order-free: why".
@@ -17,7 +17,7 @@
 //   - style: the header of an if or switch does no work, a condition has at most
 //     five terms, few functions are named by one word, two central structs stay
 //     small, and property tests have a fixed seed.
-//   - old rules: in fsm and supervisor, only the files old_rules*.go know what
+//   - old rules: in fsm and supervisor/core, only the files old_rules*.go know what
 //     earlier levels did, and other files lead there through one form of if.
 //   - optional interfaces: an interface of ours in a type assertion has a name
 //     and a compile-time check.

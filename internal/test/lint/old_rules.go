@@ -8,18 +8,17 @@ import (
 	"strings"
 )
 
-// aboutLevels has the prefixes of the files in fsm and supervisor that may compare levels. Those of the Go library have only
-// the levels of a logger.
-var aboutLevels = []string{"fsm/old_rules", "fsm/level.go", "fsm/needs.go", "supervisor/old_rules", "supervisor/local"}
+// aboutLevels has the prefixes of the files in fsm and supervisor/core that may compare levels.
+var aboutLevels = []string{"fsm/old_rules", "fsm/level.go", "fsm/needs.go", "supervisor/core/old_rules"}
 
 var numberedLevel = regexp.MustCompile(`\b[Ll]evels?\s+\d`)
 
-// checkOldRules keeps the rules of earlier levels out of the files with today's rules. supervisor/old_rules.go has the scheme.
+// checkOldRules keeps the rules of earlier levels out of the files with today's rules. supervisor/core/old_rules.go has the scheme.
 func checkOldRules(t *tree) []finding {
 	var found []finding
 	for _, s := range t.shipped() {
 		isExempt := slices.ContainsFunc(aboutLevels, func(prefix string) bool { return strings.HasPrefix(s.path, prefix) })
-		if isExempt || s.folder() != "fsm" && s.folder() != "supervisor" {
+		if isExempt || s.folder() != "fsm" && s.folder() != "supervisor/core" {
 			continue
 		}
 		found = append(found, findLevelChecks(s)...)

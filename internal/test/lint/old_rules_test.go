@@ -4,11 +4,11 @@ import "testing"
 
 func TestOldRules(t *testing.T) {
 	run(t, checkOldRules, []sample{
-		{"supervisor/a.go", "func f() { if t.oldRulesLackTurns() { return } }", ""},
-		{"supervisor/a.go", "func f() { if !t.oldRulesLackTurns() { g() } }", "whole condition"},
-		{"supervisor/a.go", "func f() { if a || t.oldRulesLackTurns() { return } }", "whole condition"},
-		{"supervisor/a.go", "func f() { if t.oldRulesLackTurns() { g() } else { h() } }", "whole condition"},
-		{"supervisor/a.go", "var x = a && t.level >= admissionLevel", "the level is compared"},
+		{"supervisor/core/a.go", "func f() { if t.oldRulesLackTurns() { return } }", ""},
+		{"supervisor/core/a.go", "func f() { if !t.oldRulesLackTurns() { g() } }", "whole condition"},
+		{"supervisor/core/a.go", "func f() { if a || t.oldRulesLackTurns() { return } }", "whole condition"},
+		{"supervisor/core/a.go", "func f() { if t.oldRulesLackTurns() { g() } else { h() } }", "whole condition"},
+		{"supervisor/core/a.go", "var x = a && t.level >= admissionLevel", "the level is compared"},
 		{"fsm/a.go", "var x = 0 == v.Level()", "the level is compared"},
 		{"fsm/a.go", "var x, y = Schema + s.level, n.Health.Level == well", ""},
 		{"fsm/a.go", "// It is zero below level\n// 2.\nvar x int", "the comment names a level"},

@@ -18,7 +18,7 @@ type pureRule struct {
 // hold a lock for its readers, and must read and write snapshots.
 var pure = []pureRule{
 	{folder: "tree"},
-	{folder: "supervisor", except: "local"},
+	{folder: "supervisor/core"},
 	{folder: "supervisor/breaker", except: "breaker"},
 	{folder: "placement"},
 	{folder: "view"},

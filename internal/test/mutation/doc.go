@@ -13,8 +13,7 @@
 //
 // # The core
 //
-// Package tree, and package supervisor without its local*.go, which run the core in one process and know
-// goroutines and clocks. Left out besides: functions and statements that only put into words
+// The packages tree and supervisor/core. Left out: functions and statements that only put into words
 // what was decided elsewhere (wording.go), capacities, and what hangs on a seeded bug, which
 // internal/test/bug hunts.
 //
@@ -36,12 +35,12 @@
 // while others use the machine.
 //
 // The tests are those of the two packages: each script of testdata, the properties, with
-// few cases and always the same, and all others but those of the library (local*_test.go).
+// few cases and always the same, and all others.
 //
 // # A survivor
 //
 // Either no test can see it, or a test is missing. Write the test, best a script in
-// supervisor/testdata; if there can be none, list the mutant in survivors.txt, below the
+// supervisor/core/testdata; if there can be none, list the mutant in survivors.txt, below the
 // reason. Its name there is its function, its kind and its line, so it does not change when
 // lines move.
 //

@@ -81,9 +81,7 @@ func (l *lab) home(folder string) string { return filepath.Join(l.dir, filepath.
 
 func (l *lab) binary(folder string) string { return filepath.Join(l.home(folder), "mutants.test") }
 
-// list names the tests of the core; each script of the specification is one. The library
-// around it has tests of its own, in files that are named as its own are: a fault of the core
-// lets them wait for ever.
+// list names the tests of the core; each script of the specification is one.
 func (l *lab) list(folder string) ([]test, error) {
 	files, err := filepath.Glob(filepath.Join(folder, "*_test.go"))
 	if err != nil {
@@ -91,9 +89,6 @@ func (l *lab) list(folder string) ([]test, error) {
 	}
 	var tests []test
 	for _, name := range files {
-		if strings.HasPrefix(filepath.Base(name), local) {
-			continue
-		}
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil {
 			return nil, err
@@ -112,8 +107,8 @@ func (l *lab) list(folder string) ([]test, error) {
 }
 
 // apart are no tests of their own: what runs the others, the scripts, which run one by one,
-// a long one that judges the cases that are drawn, and not the core, and two that need the manual.
-var apart = []string{"TestMain", "TestScripts", "TestSignificantIsDrawn", "TestDocsShowExamples", "TestProgramOfTheDocs"}
+// and a long one that judges the cases that are drawn, and not the core.
+var apart = []string{"TestMain", "TestScripts", "TestSignificantIsDrawn"}
 
 // survey runs each test without a mutant and notes whom it reaches. One that fails says
 // nothing of mutants: it is left out, and told of.

@@ -8,7 +8,7 @@ import (
 )
 
 // core are the folders of the packages that are mutated.
-var core = []string{"tree", "supervisor"}
+var core = []string{"tree", "supervisor/core"}
 
 // least is the share of all mutants that must be caught, in percent.
 const least = 90

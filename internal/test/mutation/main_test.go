@@ -72,7 +72,7 @@ func TestCore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if what, _ := l.run("supervisor", "^TestScripts$", 0, time.Minute); what != survived {
+	if what, _ := l.run("supervisor/core", "^TestScripts$", 0, time.Minute); what != survived {
 		t.Errorf("the scripts without any mutant: %s", what)
 	}
 	keys := make(map[string]bool)

@@ -24,13 +24,6 @@ import (
 //go:embed switch.go.txt
 var switchSource string
 
-// local begins the names of the files that are not of the core, as internal/test/lint has it: what
-// runs it in one process, with goroutines and clocks.
-const local = "local"
-
-// names is the file with the former names of what is elsewhere now.
-const names = "names.go"
-
 // pkg is a package whose faults are made.
 type pkg struct {
 	folder string // relative to the module
@@ -65,9 +58,6 @@ func instrument(folders []string, dir string) (mutants []mutant, overlay string,
 			return nil, "", err
 		}
 		for _, s := range sources {
-			if strings.HasPrefix(s.name, local) || s.name == names {
-				continue
-			}
 			f := &finder{source: s, pkg: p}
 			for _, d := range s.file.Decls {
 				if fn, ok := d.(*ast.FuncDecl); ok {
@@ -79,7 +69,7 @@ func instrument(folders []string, dir string) (mutants []mutant, overlay string,
 			texts[filepath.Join(folder, s.name)] = f.edited()
 		}
 		at := filepath.Join(folder, "mutants.go")
-		texts[at] = strings.Replace(switchSource, "package supervisor", "package "+sources[0].file.Name.Name, 1)
+		texts[at] = strings.Replace(switchSource, "package core", "package "+sources[0].file.Name.Name, 1)
 		switches = append(switches, at)
 	}
 	number(mutants)

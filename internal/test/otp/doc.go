@@ -12,7 +12,7 @@
 // listed in docs/internals/otp.md and masked exactly.
 //
 // A difference is cut down to a smallest trace and printed with both stories and as a
-// script for supervisor/testdata. The last line is "N traces, D differences"; the exit
+// script for supervisor/core/testdata. The last line is "N traces, D differences"; the exit
 // status is 0 if there are none, 1 if there are, 2 if it could not compare.
 //
 // # Faults

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -28,7 +28,7 @@ const (
 // one order after the other: of those that are given at the same time the stops first,
 // last child first, and then the starts, first child first.
 type machine struct {
-	tree   *supervisor.Tree
+	tree   *core.Tree
 	paths  []string     // by number
 	epochs []tree.Epoch // of the processes that run; 0: none
 	fails  []int        // of its next starts
@@ -50,7 +50,7 @@ func ours(t *trace) (out []byte, loose map[int]bool) {
 }
 
 func play(t *trace) (m *machine, loose map[int]bool) {
-	sup, err := supervisor.NewTree(t.spec())
+	sup, err := core.NewTree(t.spec())
 	if err != nil {
 		panic(err) // draw gives trees that are valid
 	}

@@ -146,7 +146,7 @@ func (t *trace) without(dropped int) *trace {
 func (d difference) String() string {
 	out, loose := ours(d.trace)
 	var b strings.Builder
-	fmt.Fprintf(&b, "trace %d of seed %d, cut down\n  ours:   %s\n  theirs: %s\n  a script for supervisor/testdata:\n\n",
+	fmt.Fprintf(&b, "trace %d of seed %d, cut down\n  ours:   %s\n  theirs: %s\n  a script for supervisor/core/testdata:\n\n",
 		d.number, d.seed, story(out), story(masked(d.theirs, loose)))
 	b.WriteString(d.trace.script())
 	return b.String()

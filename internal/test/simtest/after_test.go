@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -57,7 +57,7 @@ func isUp(v fsm.View, path string) bool {
 }
 
 // waitsFor gives a path that keeps a child from starting, rightly; empty if there is none.
-func waitsFor(v fsm.View, t *supervisor.Tree, c tree.Status) string {
+func waitsFor(v fsm.View, t *core.Tree, c tree.Status) string {
 	if c.Phase != tree.PhasePending && c.Phase != tree.PhaseStarting && c.Phase != tree.PhaseBackoff {
 		return ""
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -81,7 +81,7 @@ func (s *sim) spendUntilDelayed(path string, allowed int) {
 
 // hasLocalRestartDecision reports whether a decision about a path says that a disconnected node restarted it.
 func (s *sim) hasLocalRestartDecision(path string) (told bool) {
-	s.viewTree("t", func(t *supervisor.Tree) {
+	s.viewTree("t", func(t *core.Tree) {
 		for _, d := range t.History(path) {
 			told = told || d.Cause.Kind == tree.CauseAutonomy
 		}
@@ -170,7 +170,7 @@ func TestAutonomyNoLeader(t *testing.T) {
 // epochs of all children.
 func (s *sim) epochs() map[string]tree.Epoch {
 	all := make(map[string]tree.Epoch)
-	s.viewTree("t", func(t *supervisor.Tree) {
+	s.viewTree("t", func(t *core.Tree) {
 		for _, c := range t.Children() {
 			all[c.Path] = c.Epoch
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -83,7 +83,7 @@ func (s *sim) whyChildrenUnsettled() (why string) {
 }
 
 // whyWorkerUnsettled says what is wrong with a worker at rest, or returns "".
-func (s *sim) whyWorkerUnsettled(t *supervisor.Tree, c tree.Status, lives []string) string {
+func (s *sim) whyWorkerUnsettled(t *core.Tree, c tree.Status, lives []string) string {
 	switch c.Phase {
 	case tree.PhaseRunning:
 		if want := fmt.Sprintf("%s %v up=true", c.Node, c.Epoch); len(lives) != 1 || lives[0] != want {
@@ -105,7 +105,7 @@ func (s *sim) whyWorkerUnsettled(t *supervisor.Tree, c tree.Status, lives []stri
 }
 
 // mustRun: the child is permanent and no supervisor above it is down.
-func mustRun(t *supervisor.Tree, path string) bool {
+func mustRun(t *core.Tree, path string) bool {
 	permanent := false
 	eachChild(t.Shape(), func(p string, c *tree.ChildSpec) {
 		if p == path {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -50,7 +50,7 @@ func byRule(d *tree.Decision) bool {
 }
 
 // gaveUp: the worker is down for good because of its rule.
-func gaveUp(t *supervisor.Tree, c tree.Status) (gave bool) {
+func gaveUp(t *core.Tree, c tree.Status) (gave bool) {
 	eachChild(t.Shape(), func(path string, spec *tree.ChildSpec) {
 		gave = gave || path == c.Path && c.Phase == tree.PhaseFailed && spec.OnExhausted != nil && spec.OnExhausted.RetryAfter == 0
 	})

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 )
 
 // These scenarios show which ends of an agent leave restarts reserved (P3).
 
 // reservedRestarts adds up the restarts that are reserved for the children of tree "t".
 func (s *sim) reservedRestarts() (held int) {
-	s.viewTree("t", func(t *supervisor.Tree) {
+	s.viewTree("t", func(t *core.Tree) {
 		for _, c := range t.Children() {
 			held += c.Budget.Held
 		}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -152,7 +152,7 @@ func eachOf(spec tree.Spec) (paths []string) {
 
 // oneOnEach: there is one instance for each node of the cluster that fits, and each is
 // on its node, or on none while that is not there.
-func (s *sim) oneOnEach(t *supervisor.Tree, shape tree.Spec, has []string) {
+func (s *sim) oneOnEach(t *core.Tree, shape tree.Spec, has []string) {
 	var want []string
 	eachChild(shape, func(path string, c *tree.ChildSpec) {
 		if !c.EachNode {
@@ -178,7 +178,7 @@ func (s *sim) oneOnEach(t *supervisor.Tree, shape tree.Spec, has []string) {
 }
 
 // sameInstances: a tree has the instances that were acknowledged, no more and no fewer.
-func (s *sim) sameInstances(t *supervisor.Tree, shape tree.Spec) {
+func (s *sim) sameInstances(t *core.Tree, shape tree.Spec) {
 	var has, each []string
 	for _, c := range t.Children() {
 		if r := t.Kin(c.Path); r != "" && slices.Contains(eachOf(shape), r) {
@@ -237,7 +237,7 @@ func TestEachNodeFollowsTheCluster(t *testing.T) {
 // spread counts the instances of a child that run, by machine.
 func (s *sim) spread(path string) map[string]int {
 	on := make(map[string]int)
-	s.viewTree(tree.TreeName(path), func(t *supervisor.Tree) {
+	s.viewTree(tree.TreeName(path), func(t *core.Tree) {
 		for _, c := range t.Children() {
 			if t.Kin(c.Path) == path && c.Phase == tree.PhaseRunning {
 				on[s.machineNamed(c.Node).name]++

@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -81,7 +81,7 @@ func (s *sim) reset(path, why string) (old *machine) {
 	}
 	old = s.loseLeader()
 	told := false
-	s.viewTree("t", func(t *supervisor.Tree) {
+	s.viewTree("t", func(t *core.Tree) {
 		for _, d := range t.History(path) {
 			told = told || d.Verdict == tree.VerdictReset && d.Cause.Detail == "user: "+why
 		}

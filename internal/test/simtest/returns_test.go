@@ -10,8 +10,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/supervisor/breaker"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -85,7 +85,7 @@ func (s *sim) checkRestartOfAll(f Fault, limit time.Duration) {
 func (s *sim) hasDepartures() (found bool) {
 	s.view(func(v fsm.View) {
 		for _, name := range v.TreeNames() {
-			found = found || slices.ContainsFunc(v.Tree(name).State().Nodes, func(n supervisor.NodeState) bool { return n.Departure != nil })
+			found = found || slices.ContainsFunc(v.Tree(name).State().Nodes, func(n core.NodeState) bool { return n.Departure != nil })
 		}
 	})
 	return found

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -133,7 +133,7 @@ func (s *sim) significant(spec tree.Spec) (paths []string) {
 // checkShutdowns judges, at rest, the decisions made since an index.
 func (s *sim) checkShutdowns(spec tree.Spec, since uint64, seen shutdowns) {
 	s.t.Helper()
-	s.viewTree("shop", func(t *supervisor.Tree) {
+	s.viewTree("shop", func(t *core.Tree) {
 		for path, c := range childrenByPath(spec) {
 			auto := autoOf(spec, parent(path))
 			for _, d := range t.History(path) {
@@ -169,7 +169,7 @@ func (s *sim) checkLast(spec tree.Spec, d tree.Decision) {
 }
 
 // checkShutdown judges one end of a supervisor, because of d.
-func (s *sim) checkShutdown(t *supervisor.Tree, spec tree.Spec, d tree.Decision, seen shutdowns) {
+func (s *sim) checkShutdown(t *core.Tree, spec tree.Spec, d tree.Decision, seen shutdowns) {
 	s.t.Helper()
 	top, followed := parent(d.Path), ""
 	for path := range childrenByPath(spec) {
@@ -200,7 +200,7 @@ func (s *sim) checkShutdown(t *supervisor.Tree, spec tree.Spec, d tree.Decision,
 }
 
 // hasStartedSince reports whether anything below a supervisor started after an index.
-func hasStartedSince(t *supervisor.Tree, spec tree.Spec, top string, index uint64) bool {
+func hasStartedSince(t *core.Tree, spec tree.Spec, top string, index uint64) bool {
 	for path := range childrenByPath(spec) {
 		for _, d := range t.History(path) {
 			if d.Index > index && d.Verdict == tree.VerdictStart && strings.HasPrefix(path, top+"/") {

@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -56,7 +56,7 @@ func (s *sim) isRollingOut() (moves bool) {
 }
 
 // hasNextStep reports whether a tree has a timer for anything but the expiry of reserved restarts.
-func hasNextStep(t *supervisor.Tree) bool {
+func hasNextStep(t *core.Tree) bool {
 	at, hasTimer := t.NextAt()
 	r, _ := t.Rollout()
 	if !hasTimer || r.Phase == tree.RolloutUpdating || r.Phase == tree.RolloutReverting || len(t.Planned()) > 0 {
@@ -94,7 +94,7 @@ func (s *sim) versions() map[string]int {
 }
 
 func (s *sim) rollout() (r tree.RolloutStatus) {
-	s.viewTree("shop", func(t *supervisor.Tree) { r, _ = t.Rollout() })
+	s.viewTree("shop", func(t *core.Tree) { r, _ = t.Rollout() })
 	return r
 }
 
@@ -203,7 +203,7 @@ func (s *sim) turns() {
 // uniform: all run one version, that of the tree.
 func (s *sim) uniform(version string) {
 	want := ""
-	s.viewTree("shop", func(t *supervisor.Tree) { want = t.Spec().Children[0].Program.Argv[1] })
+	s.viewTree("shop", func(t *core.Tree) { want = t.Spec().Children[0].Program.Argv[1] })
 	if n := s.versions(); n[want] != 6 || len(n) != 1 {
 		s.failf("the tree says %s, and %v runs", want, n)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -76,7 +76,7 @@ func isFinalExit(l simproc.Life, rules *tree.ExitRules) bool {
 
 // endedForGood: the life that a worker is down after ended in a way after which nothing
 // was to follow, and it had not been asked to stop.
-func (s *sim) endedForGood(t *supervisor.Tree, c tree.Status) (good bool) {
+func (s *sim) endedForGood(t *core.Tree, c tree.Status) (good bool) {
 	l, ran := s.procs.Life(tree.Ref{Path: c.Path, Epoch: c.Epoch})
 	if !ran || l.End.IsZero() {
 		return false

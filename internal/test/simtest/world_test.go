@@ -23,7 +23,7 @@ import (
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -396,7 +396,7 @@ func (s *sim) liveOn(before map[string]tree.Status, excused func(tree.Status) bo
 }
 
 // viewTree reads a tree, if there is one of that name.
-func (s *sim) viewTree(name string, look func(*supervisor.Tree)) {
+func (s *sim) viewTree(name string, look func(*core.Tree)) {
 	s.view(func(v fsm.View) {
 		if t := v.Tree(name); t != nil {
 			look(t)

@@ -1,0 +1,118 @@
+package core
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file saves a Step from checking every child that waits for its order. Such a child is listed
+// under one thing that blocks it, and is checked again when that blocker is gone. Only mayStart and
+// mayStop decide, so it does no harm to check a child too early.
+
+// blocker is something that children wait for.
+type blocker struct {
+	kind  blockerKind
+	batch // its epoch is set for byBatch only
+}
+
+type blockerKind uint8
+
+const (
+	byTree      blockerKind = iota // other trees, or the child's old form; see unblockAll
+	byUnsettled                    // a sibling that is starting or stopping
+	byEnding                       // a sibling that is stopping
+	byBatch                        // the lives of a batch that are stopping
+	byNextStep                     // something that is not tracked, so check again in the next Step
+)
+
+// blockOn lists n under a blocker. It always returns false, so that mayStart and mayStop can return its
+// result.
+func (t *Tree) blockOn(n *node, kind blockerKind, b batch) bool {
+	if t.blocked == nil {
+		t.blocked = make(map[blocker][]*node)
+	}
+	t.blocked[blocker{kind, b}] = append(t.blocked[blocker{kind, b}], n)
+	t.blockedEntries++
+	return false
+}
+
+// unblockWaiters makes releaseOrders check the children that waited for a blocker.
+func (t *Tree) unblockWaiters(kind blockerKind, b batch) {
+	if t.blockedEntries == 0 {
+		return
+	}
+	for _, n := range t.blocked[blocker{kind, b}] {
+		t.queueForOrder(n)
+		t.blockedEntries--
+	}
+	delete(t.blocked, blocker{kind, b})
+	if t.blockedEntries == 0 {
+		t.blocked = nil // a map never shrinks
+	}
+}
+
+// unblockAll makes releaseOrders check all blocked children. It is for rare changes: of the tree's
+// shape, of other trees, or of the batch in which a supervisor started.
+func (t *Tree) unblockAll() {
+	from := len(t.orderQueue)
+	for b := range t.blocked { // order-free: sorted below
+		t.unblockWaiters(b.kind, b.batch)
+	}
+	slices.SortFunc(t.orderQueue[from:], compareStartOrder)
+}
+
+// unsettledSiblingBefore returns an earlier sibling of n that is starting or stopping, or nil if there
+// is none. It prefers the sibling right before n.
+func (n *node) unsettledSiblingBefore() *node {
+	s := n.parent
+	if n.pos > 0 && s.children[n.pos-1].unsettled > 0 {
+		return s.children[n.pos-1]
+	}
+	for ; s.unsettled > n.unsettled && s.firstUnready < n.pos; s.firstUnready++ {
+		if c := s.children[s.firstUnready]; c.unsettled > 0 {
+			return c
+		}
+	}
+	return nil
+}
+
+// endingSiblingAfter returns a later sibling of n that is still stopping, or nil if there is none. It
+// prefers the sibling right after n.
+func (n *node) endingSiblingAfter() *node {
+	s := n.parent
+	if n.pos+1 < len(s.children) && s.children[n.pos+1].ending > 0 {
+		return s.children[n.pos+1]
+	}
+	for ; s.ending > n.ending && s.lastEnding > n.pos; s.lastEnding-- {
+		if c := s.children[s.lastEnding]; c.ending > 0 {
+			return c
+		}
+	}
+	return nil
+}
+
+// onCountersChanged is called after the counters of n have changed by the given amounts. It updates the
+// search bounds of n's supervisor, and unblocks the siblings that waited for n.
+func (t *Tree) onCountersChanged(n *node, unsettled, ending int) {
+	s := n.parent
+	if s == nil || !s.strategy.Ordered() {
+		return
+	}
+	if unsettled > 0 {
+		s.firstUnready = min(s.firstUnready, n.pos)
+	} else if n.unsettled == 0 {
+		t.unblockWaiters(byUnsettled, batch{under: n})
+	}
+	if ending > 0 {
+		s.lastEnding = max(s.lastEnding, n.pos)
+	} else if n.ending == 0 {
+		t.unblockWaiters(byEnding, batch{under: n})
+	}
+}
+
+// awaitsOrder reports whether n should start or stop, but the order has not been given yet.
+func (n *node) awaitsOrder() bool {
+	l := &n.life
+	return l.Phase == tree.PhaseStarting && !l.Released || l.Phase == tree.PhaseStopping && !l.Halted
+}

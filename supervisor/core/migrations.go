@@ -1,0 +1,278 @@
+package core
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file keeps deploys and rollbacks of a Compose project from interrupting a migration, which is a worker that a
+// sibling names with UntilFinished. A running migration *protects* itself and the children that it starts after:
+//
+//   - A protected worker that an edit changes keeps its previous spec, and gets no turn.
+//   - A protected worker that an edit must stop, usually because it removes the worker, is *spared*: it is stopping, but
+//     its node gets no order to stop it. If a later edit brings it back, it keeps running.
+//   - No other migration starts while a migration of an earlier revision has a process.
+//
+// Crashes, drains and the commands of operators end a run as usual. kept_migrations.go is about lost nodes, and
+// migration_wait.go limits the wait.
+
+// migrationRun is a life of a migration that may have a process. It keeps what later specs may no longer say.
+type migrationRun struct {
+	tree.Ref
+	Revision int `json:"revision"`
+	// Needs has the paths of the children that the migration starts after, directly or through others.
+	Needs []string `json:"needs,omitempty"`
+	// Skips is the program that a rollback has restored, and that must not run when this life is over.
+	Skips *tree.Program `json:"skips,omitempty"`
+}
+
+// dependenciesOf returns the paths of the children that the worker n starts after, directly or through others.
+func (t *Tree) dependenciesOf(n *node) (paths []string) {
+	for queue := []*node{n}; len(queue) > 0; queue = queue[1:] {
+		for _, on := range queue[0].spec.StartsAfter {
+			if sibling := t.siblingOf(n.childInSpec(), on.ID); !slices.Contains(paths, sibling.path) {
+				paths = append(paths, sibling.path)
+				queue = append(queue, sibling.workersInSubtree()...)
+			}
+		}
+	}
+	return paths
+}
+
+// indexOfMigration returns the index of n's run in t.compose.Migrations, or -1.
+func (t *Tree) indexOfMigration(n *node) int {
+	return slices.IndexFunc(t.compose.Migrations, func(m migrationRun) bool { return m.Path == n.path && m.Epoch == n.life.Epoch })
+}
+
+// recordMigrations adds the migrations that have got their order to start.
+func (t *Tree) recordMigrations() {
+	if !t.compose.IsProject {
+		return
+	}
+	for _, child := range slices.SortedFunc(maps.Keys(t.startOrder.mustFinish), compareStartOrder) {
+		for _, n := range child.workersInSubtree() {
+			if n.life.orderedAction() == tree.Run && t.indexOfMigration(n) < 0 {
+				run := migrationRun{Ref: tree.Ref{Path: n.path, Epoch: n.life.Epoch}, Revision: t.revisionOf(n), Needs: t.dependenciesOf(n)}
+				t.compose.Migrations = append(slices.Clip(t.compose.Migrations), run)
+			}
+		}
+	}
+}
+
+// recordSuccesses updates compose.Succeeded.
+func (t *Tree) recordSuccesses() {
+	before := t.compose.Succeeded
+	t.compose.Succeeded = nil
+	if !t.hasDeployRules() || len(t.startOrder.mustFinish) == 0 {
+		return
+	}
+	succeeded := make(map[string]*tree.Program)
+	for child := range t.startOrder.mustFinish { // order-free: a map is filled
+		for _, n := range child.workersInSubtree() {
+			if n.life.hasFinished() {
+				succeeded[n.path] = n.spec.Program
+			} else if program := before[n.path]; program != nil {
+				succeeded[n.path] = program
+			}
+		}
+	}
+	if len(succeeded) > 0 {
+		t.compose.Succeeded = succeeded
+	}
+}
+
+// hasMigrated reports whether n is a migration whose newest program has succeeded, even if it now runs again, as for a
+// new secret.
+func (t *Tree) hasMigrated(n *node) bool {
+	program := t.compose.Succeeded[n.path]
+	return program != nil && t.sameProgramExceptSecrets(program, cmp.Or(n.nextSpec, n.spec).Program)
+}
+
+// workerOf returns the worker of a run, or nil if the run is over.
+func (t *Tree) workerOf(m migrationRun) *node {
+	if n := t.nodeWithLife(m.Path); n != nil && n.life.Epoch == m.Epoch && n.life.mayHaveProcess() {
+		return n
+	}
+	return nil
+}
+
+// isAtWork reports whether the life is meant to keep running, and is not known to be in its back-off.
+func (l *life) isAtWork() bool {
+	isInBackoff := l.Delayed && !l.Spawned && !l.Stranded
+	return l.orderedAction() == tree.Run && (l.Spared || l.Phase != tree.PhaseStopping && !isInBackoff)
+}
+
+func (n *node) isAtOrBelow(path string) bool { return strings.HasPrefix(n.path+"/", path+"/") }
+
+// findProtector returns a running migration that is n or needs n, or nil.
+func (t *Tree) findProtector(n *node) *node {
+	if t.oldRulesLeaveUnprotected(n) {
+		return nil
+	}
+	mayWork := n.life.isAtWork() || n.life.Kept != nil
+	for _, m := range t.compose.Migrations {
+		if y := t.workerOf(m); y != nil && y.life.isAtWork() && mayWork && (y == n || slices.ContainsFunc(m.Needs, n.isAtOrBelow)) {
+			return y
+		}
+	}
+	return nil
+}
+
+func (t *Tree) isProtected(n *node) bool { return t.findProtector(n) != nil }
+
+// findEarlierMigration returns a migration of an earlier revision beside which n must not start, or nil.
+func (t *Tree) findEarlierMigration(n *node) *node {
+	for _, m := range t.compose.Migrations {
+		if y := t.workerOf(m); y != nil && y != n && m.Revision != t.Version() && t.mustFinish(n) {
+			return y
+		}
+	}
+	return nil
+}
+
+// holdsBackMigration reports whether n is a migration that must not start now. A migration that waits for its update is not
+// tried again with its previous program.
+func (t *Tree) holdsBackMigration(n *node) bool {
+	isOutdated := t.compose.IsProject && n.nextSpec != nil && t.isInRollout(n) && t.mustFinish(n)
+	return isOutdated || t.findEarlierMigration(n) != nil || t.yieldsToDependency(n)
+}
+
+// yieldsToDependency reports whether the migration n must wait for the update of a child that it starts after. It waits
+// for an update that has begun. Unless n has its own turn, it also waits for an update that is due, because its next
+// run would protect that child again, and no restart could end the wait.
+func (t *Tree) yieldsToDependency(n *node) bool {
+	if !t.hasDeployRules() || !t.mustFinish(n) {
+		return false
+	}
+	y := (&conditionSearch{t: t}).search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
+	return y != nil && (y.watch != nil || n.watch == nil && t.rollout.isProgressing())
+}
+
+// spareProtected marks the protected workers as spared before an edit, and returns them. Afterwards, the caller leaves the
+// mark only on those that are stopping. failed is as for applySpec.
+func (t *Tree) spareProtected(failed *node) []*node {
+	if len(t.compose.Migrations) == 0 {
+		return nil
+	}
+	protected := slices.DeleteFunc(t.allWorkers(), func(n *node) bool { return !t.isProtected(n) })
+	for _, n := range protected {
+		t.setSpared(n, true)
+	}
+	t.rollout.Migration.IsOverdue = slices.Contains(protected, failed) && t.mustFinish(failed) // it has missed its own Deadline
+	return protected
+}
+
+// allWorkers returns the workers of the spec, followed by those that are leaving.
+func (t *Tree) allWorkers() []*node { return append(t.root.workersInSubtree(), t.leavingNodes()...) }
+
+func (t *Tree) setSpared(n *node, isSpared bool) {
+	if n.life.Spared != isSpared {
+		n.life.Spared = isSpared
+		t.markChanged(n)
+	}
+}
+
+// interruptSpared lets the order to stop go to n for a restart or a move, even if an edit has spared n.
+func (t *Tree) interruptSpared(n *node) {
+	if t.oldRulesLackDeployRules() {
+		return
+	}
+	t.setSpared(n, false)
+}
+
+// stopSparingVolumeUsers ends the removed workers that share a volume with workers that must move. The
+// last pass of the move waits for every user, so the others would be down for the rest of the migration.
+func (t *Tree) stopSparingVolumeUsers(moving []*node) {
+	for _, n := range t.leavingNodes() {
+		isOwn := func(name string) bool { return slices.Contains(n.volumeNames(), name) }
+		sharesVolume := func(y *node) bool {
+			return y.life.Node == n.life.Node && slices.ContainsFunc(y.volumeNames(), isOwn)
+		}
+		if n.life.Spared && slices.ContainsFunc(moving, sharesVolume) {
+			t.interruptSpared(n)
+		}
+	}
+}
+
+// reinstateSpared takes n back into the supervisor s, if an earlier edit has removed and spared it.
+func (t *Tree) reinstateSpared(n, s *node) {
+	l := n.life
+	if n.parent != nil || !l.Spared || l.Halted || s.down != "" {
+		return
+	}
+	l.Phase, l.Next, l.Then, l.Spared = tree.PhaseRunning, 0, "", false
+	t.setLife(n, l)
+	n.parent = s
+	n.exclusive = l.Exclusive && (s.exclusive || n.spec.Exclusive)
+}
+
+// postponeSkip makes a rollback skip n only when its run is over. It returns false unless n is a running migration.
+func (t *Tree) postponeSkip(n *node) bool {
+	i := t.indexOfMigration(n)
+	if i < 0 || !t.keepsRunningForMigration(n) {
+		return false
+	}
+	t.compose.Migrations = slices.Clone(t.compose.Migrations)
+	t.compose.Migrations[i].Skips = n.spec.Program
+	return true
+}
+
+// keepsRunningForMigration reports whether the changed worker n must wait for a turn, even if it has had one or has failed.
+func (t *Tree) keepsRunningForMigration(n *node) bool {
+	return t.isProtected(n) && n.life.isActive() && t.isInRollout(n)
+}
+
+// hasPostponedSkip reports whether n waits for an update to a program that a rollback skips.
+func (t *Tree) hasPostponedSkip(n *node) bool {
+	return n.nextSpec != nil && slices.ContainsFunc(t.compose.Migrations, func(m migrationRun) bool {
+		return m.Path == n.path && m.Skips != nil && t.sameProgramExceptSecrets(m.Skips, n.nextSpec.Program)
+	})
+}
+
+// forgetEndedMigrations drops the runs that are over, and carries out their postponed skips.
+func (t *Tree) forgetEndedMigrations() {
+	var running []migrationRun
+	for _, m := range t.compose.Migrations {
+		switch n := t.byPath[m.Path]; {
+		case t.workerOf(m) != nil:
+			running = append(running, m)
+		case n != nil && t.hasPostponedSkip(n):
+			t.skipEndedMigration(n)
+		}
+	}
+	if len(running) < len(t.compose.Migrations) && t.isCorrectionPending() {
+		t.rollout.Migration.IsOverdue = false // the next migration has a Deadline of its own
+	}
+	t.compose.Migrations = running
+}
+
+// skipEndedMigration completes the rollback of n. It cancels a restart that this Step may have decided.
+func (t *Tree) skipEndedMigration(n *node) {
+	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
+	e := edit{t: t, cause: tree.Cause{Kind: tree.CauseRevert}}
+	e.skipWorker(n, n.life.isStoppedByOperator())
+	t.rollout.Done++
+	t.recountRollout()
+}
+
+// noteLateFinish corrects Version.Finished if n is a migration that finishes after its revision was replaced. A rollback to
+// that revision then skips n.
+func (t *Tree) noteLateFinish(n *node, ev *tree.ChildEvent) {
+	if t.indexOfMigration(n) < 0 || n.life.Halted || !n.classifyEnd(ev).finished {
+		return
+	}
+	t.versions = slices.Clone(t.versions)
+	t.digests.specs = Digest{}
+	for i, v := range t.versions {
+		if c, _ := childAt(v.Spec, n.pathInSpec()); c != nil && c.Program != nil && t.sameProgramExceptSecrets(n.spec.Program, c.Program) {
+			finished := make(map[string]bool)
+			maps.Copy(finished, v.Finished)
+			finished[n.pathInSpec()] = true
+			t.versions[i].Finished = finished
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package core
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file has what updates of named instances need in addition to failing.go and left_behind.go. Replicas stand in for each
+// other, so broken replicas go first and hold up the others. A named instance may be broken for a reason of its own.
+//
+//   - The instances whose failure would say most about the revision have the first trials.
+//   - Once an instance has passed, the revision is *proven* for its pool. Healthy instances still take turns. All others get the
+//     revision without a trial, and so do new instances. So the update ends, however fast names arrive.
+//
+// The rules use no time, because a schedule must not lose an action as time passes (turns.go).
+
+// fitness says how much the failure of a named instance on trial would say about the revision. More is better.
+type fitness int
+
+const (
+	fitnessFailing fitness = iota // it was failing before the rollout
+	fitnessDown                   // it does not serve
+	fitnessCrashed                // it serves, but has crashed lately
+	fitnessHealthy
+)
+
+func (t *Tree) fitnessOf(n *node) fitness {
+	switch {
+	case t.wasFailing(n):
+		return fitnessFailing
+	case !n.life.isServing():
+		return fitnessDown
+	case len(n.restartWindow()) > 0:
+		return fitnessCrashed
+	}
+	return fitnessHealthy
+}
+
+// forgetOldRestarts prunes the restart window of a named instance when a rollout begins, for fitnessOf.
+func (t *Tree) forgetOldRestarts(n *node) {
+	if n.isNamed() && len(n.restartWindow()) > 0 {
+		t.pruneWindow(n)
+		t.markChanged(n)
+	}
+}
+
+// staysFinished reports whether n is a named instance that has done its work. An update gives it the new program, but does not
+// run it again.
+func (n *node) staysFinished() bool { return n.isNamed() && n.life.hasFinished() }
+
+// markProven is called when the update of n is done. If n is a named instance that serves, it has passed its trial.
+func (t *Tree) markProven(n *node) {
+	if r := t.rollout; n.isNamed() && n.life.isServing() && !slices.Contains(r.Proven, n.parent.path) {
+		r.Proven = append(slices.Clip(r.Proven), n.parent.path)
+	}
+}
+
+// isProvenFor reports whether n is a named instance that may get the revision of the rollout without a trial.
+func (t *Tree) isProvenFor(n *node) bool {
+	r := t.rollout
+	if !n.isNamed() || !r.isProgressing() {
+		return false
+	}
+	needsApproval := r.Policies[r.policyOwner(n).path].Canary > 0 && r.Base != nil && !r.Approved
+	return r.Phase == tree.RolloutReverting || slices.Contains(r.Proven, n.parent.path) && !needsApproval
+}
+
+// skipNamedTrials updates the instances of the group that are not healthy, if their revision is proven. It reports whether there
+// are any.
+func (p *schedule) skipNamedTrials(w *rolloutGroup, conditions *conditionSearch) (found bool) {
+	t := p.t
+	if len(t.named.pools) == 0 {
+		return false
+	}
+	for _, n := range w.updating {
+		if t.isProvenFor(n) && t.wasFailing(n) && !n.life.isServing() && !t.goesBack() && !n.isUpdateBlocked() {
+			found = true
+			p.add(func() { t.leaveBehind(n, newMessage("names.untried")) })
+		}
+	}
+	order := t.currentUpdateOrder()
+	for _, n := range w.waiting {
+		switch {
+		case !t.isProvenFor(n) || t.fitnessOf(n) == fitnessHealthy:
+		case p.isBlocked(n), order.holdsBack(n), conditions.holdsBack(n), t.isUpdatePostponed(n), t.waitsForEarlyCopy(n):
+		case p.inStep && t.isRenewedInThisStep(n): // the next Advance updates it
+		default:
+			found = true
+			p.add(func() { t.updateWithoutTrial(w, n) })
+		}
+	}
+	return found
+}
+
+func (t *Tree) updateWithoutTrial(w *rolloutGroup, n *node) {
+	t.updateWaitingChild(n)
+	if i, isOnTrial := slices.BinarySearchFunc(w.updating, n, compareStartOrder); isOnTrial {
+		w.updating = slices.Delete(w.updating, i, i+1)
+		t.completeChildUpdate(n)
+	}
+}
+
+// listCandidates returns the waiting workers of the group that may have a turn. In each named pool, these are the instances with
+// the best fitness, and those that need no trial because they will not run.
+func (t *Tree) listCandidates(w *rolloutGroup) []*node {
+	if len(t.named.pools) == 0 {
+		return w.waiting
+	}
+	best := make(map[*node]fitness)
+	for _, n := range w.updating {
+		if n.isNamed() && n.takesPlaceOnTrial() && !n.isUpdateBlocked() {
+			best[n.parent] = fitnessHealthy
+		}
+	}
+	needsTrial := func(n *node) bool { return n.isNamed() && !n.life.isStoppedByOperator() && !n.staysFinished() }
+	for _, n := range w.waiting {
+		if needsTrial(n) && !n.isUpdateBlocked() {
+			best[n.parent] = max(best[n.parent], t.fitnessOf(n))
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(w.waiting), func(n *node) bool { return needsTrial(n) && t.fitnessOf(n) < best[n.parent] })
+}
+
+// hasProvenRevision reports whether the new instance n can start with the revision from before the rollout. It cannot if its
+// child still waits for its first start.
+func (e *edit) hasProvenRevision(n *node) bool {
+	if !n.isNamed() {
+		return e.inheritedHold(n) != heldFirstStart
+	}
+	hasStarted := func(y *node) bool { return y.startedIn != e.t.epoch && y.heldStart() != heldFirstStart }
+	previous, _ := childAt(*e.t.rollout.Base, n.parent.path)
+	return previous.IsNamedPool() && (!n.hasStartConditions() || slices.ContainsFunc(n.parent.children, hasStarted))
+}
+
+// restartsWithoutTrial reports whether n is a named instance that is broken already, so that its failure after a planned restart
+// must not keep the other instances from theirs.
+func (t *Tree) restartsWithoutTrial(n *node) bool {
+	return n.isNamed() && (!n.life.isServing() || t.isFailing(n))
+}
