@@ -226,7 +226,7 @@ test-app:
 	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))' \
 		$(if $(value SKIP),-skip '$(value SKIP)')
 
-# Seeded histories of Compose deploys, each on three nodes; as root. docs/internals/testing.md explains the variables.
+# Seeded histories of Compose deploys, each on three nodes; as root. internal/test/deploytest/doc.go explains the variables.
 .PHONY: test-deploys
 test-deploys:
 	@scripts/test-deps.sh test-deploys

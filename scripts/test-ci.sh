@@ -72,7 +72,7 @@ exact_test() { $go run $overlay -package "$1" -tests . -runs 1; }
 cached_test() { count=${SELFWARE_TEST_ALL:+-count=1} go_test "$1"; }
 
 # Scopes in which nodes act alone are explored completely, the others to their nearest 1,000 states.
-# docs/internals/testing.md says why that is enough.
+# docs/internals/checks.md says why that is enough.
 explore() {
 	$go build -o "$tools/explore" ./internal/test/explore && "$tools/explore" -quiet alone && "$tools/explore" -quiet -limit 1000
 }

@@ -1,6 +1,8 @@
 // Package deploytest searches for faults between the features of Compose deploys. It draws histories of what a team
 // does to a project, and plays each on three real nodes in a network namespace, through the command line and HTTP.
-// docs/internals/testing.md has the rules, and says how to run it.
+// Run it with "make test-deploys", as root.
+//
+// # Histories
 //
 // A history is a list of steps, such as "commit uploads=named; backup; drain web". Any list is valid: a step that is
 // not possible, such as a restore without a backup, does nothing. The steps are:
@@ -53,6 +55,49 @@
 // With "old" in any step, it uses the previous version's command.
 //
 // After each step, the application rewrites, empties and deletes files in its volumes, including tracked files.
+//
+// # Rules
+//
+//  1. Every instance reads every confirmed upload, unless the team has accepted a listed risk to it, or has restored or
+//     rolled back past it. "scale" may add replicas that have separate volumes.
+//  2. With healthy nodes and versions, the site pauses only while a service that stops first restarts, moves or is
+//     restored, and for less than 45 s. A faulty migration is no excuse, nor is a version that starts first and never listens.
+//  3. After "apply --wait" exits with 0, that version serves, though its pages may have errors. "status --check" fails once a
+//     site that has served has been down for 90 s.
+//  4. No deploy or rollback interrupts a migration, and no two runs overlap. A version starts after its migration has succeeded.
+//  5. After a failure, the first advised remedy and a corrected commit bring the site back. If a migration that hangs holds
+//     the correction up, the team follows that deploy's advice too.
+//  6. Repeating a successful apply at once restarts nothing. Neither does an upgrade, or an unchanged apply after it.
+//  7. No step makes a volume differ from what its service left, or after a restore from the backup. Not even a tracked
+//     file returns. The database keeps its confirmed rows.
+//  8. An update that breaks a service that served is rolled back, or halted for a reason in the manual. The advised
+//     "rollout revert" then works.
+//  9. --safe accepts a commit that changes only images and variables.
+//  10. A script without --yes is refused if it lacks .env, or if its commit takes the uploads away.
+//
+// A valid command must also succeed, which is reported as rule 0. The output ends with how often each rule was judged, and
+// a run of at least the suite's size fails if a count is zero, even if a busy machine has skipped some histories. A failure
+// prints its seed and the steps that repeat it. bin/test-deploys then has the nodes' logs, and story.log with all
+// commands, starts and stops.
+//
+// The images come from files, the URL has no HTTPS, and backups stay on the nodes. There are no builds and no mirrors.
+// The nodes use the profile wan.
+//
+// # Variables of make
+//
+// By default, the suite plays the seeds 1 to 24, and a fixed history in which an update halts and the site stays down.
+//
+//	FOR=1h                     play fresh seeds for that long
+//	SEED=7 SEEDS=1             play one seed
+//	STEPS='backup; drain web'  play these steps
+//	SHRINK=1                   play a failed history again without each of its steps, to find a shorter list
+//	BINARY=FILE                use another selfware-node
+//	PREVIOUS=FILE              begin on FILE, and upgrade at a drawn step
+//	AT_ONCE=2                  play two histories side by side, instead of six
+//
+// With PREVIOUS, the nodes are upgraded one by one, and some later steps still use the old command. Every failure from
+// the upgrade on counts. If the previous version breaks a rule before that, the history is played again with the upgrade
+// just before the step that failed.
 //
 // # Busy machines
 //

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// rule is a part of one of the rules in docs/internals/testing.md. Each part is counted by itself.
+// rule is a part of one of the rules in the package comment. Each part is counted by itself.
 type rule string
 
 const (

@@ -3,4 +3,7 @@
 // namespace of its own. The guests read the files of the host, so no image is built.
 //
 // A guest that is killed loses its memory, and most of the writes that the disk of its store has not flushed.
+//
+// FAULTS sets the number of random faults, which take about half a minute each. The default has each kind once. To try another
+// kernel, unpack its package and name that folder in KERNEL.
 package mirrortest

@@ -20,4 +20,9 @@
 // an idle thread. A thread that leaked with any kind of work would add dozens.
 //
 // Only the agent reports its goroutines. A goroutine that leaks in another process shows in its memory.
+//
+// # Finding a leak
+//
+// The test keeps a temporary folder with samples.tsv, and with each node's log, goroutines, descriptors, files and metrics
+// at the end of each third. Compare two thirds. GROWTH_TIME=2h makes the run longer.
 package soaktest
