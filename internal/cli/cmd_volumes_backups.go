@@ -41,7 +41,7 @@ func restoreVolumeCommand() *cli.Command {
 		Name: "restore", Usage: "replace the data of a volume by a backup", ArgsUsage: "VOLUME|BACKUP",
 		Description: "   It says what will be lost and asks for confirmation. Then it stops the volume's children, restores all\n" +
 			"   volumes that were backed up at the same instant, and starts the children again. The backup and the\n" +
-			"   replaced data are kept for at least a day, and from level 8 on, so is the last backup before the restore.\n" +
+			"   replaced data are kept for at least a day, and so is the last backup before the restore.\n" +
 			"   If the restore fails or you interrupt it, nothing is changed. If there is no room to keep the backup, it\n" +
 			"   asks whether to use the backup up; --yes answers that too. A lost node keeps the replaced data until you\n" +
 			"   delete it.\n\n" +

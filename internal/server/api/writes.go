@@ -124,7 +124,7 @@ type applyInput struct {
 	SkipSiteCheck bool `query:"skip_site_check" doc:"Do not judge this update by the answers of its sites, as for a maintenance page"`
 	Compose       bool `query:"compose" doc:"The file was converted from a Compose project, so the rules for the updates of such projects apply"`
 
-	Variables string `query:"variables" maxLength:"49152" doc:"The names of the variables that had values in that project, separated by spaces. From level 8 on, they are stored with the revision"`
+	Variables string `query:"variables" maxLength:"49152" doc:"The names of the variables that had values in that project, separated by spaces. They are stored with the revision"`
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype.Done], error) {
