@@ -49,6 +49,14 @@
 //   - The supervisor waits neither for its logger nor for the channel of WithLog. Entries that do not
 //     fit are dropped and counted. The functions of WithEvents get every entry.
 //
+// # For users of the Rust crate
+//
+// Supervisor::builder() is New here, with_strategy is WithStrategy and so on, and handle.tx.send(event) is Handle.Send.
+// Health checks and circuit breakers have their own packages, with the same names as in Rust. Policies can be stored as
+// JSON, where all durations are in nanoseconds, including max_seconds. UnmarshalRustJSON reads the crate's JSON.
+//
+// # See also
+//
 // Package supervisor/core has the rules, which are the same in a cluster, and lists how they differ from OTP's.
 // docs/reference/go-library.md has a comparison with suture.
 package supervisor

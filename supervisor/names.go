@@ -2,237 +2,214 @@ package supervisor
 
 import "github.com/selfware/selfware/tree"
 
-// These are aliases of the types of package tree, so that a program that supervises goroutines needs to
-// import only this package. The code that runs a cluster imports tree directly.
-type (
-	Action         = tree.Action
-	Advance        = tree.Advance
-	Apartness      = tree.Apartness
-	Assign         = tree.Assign
-	AutoShutdown   = tree.AutoShutdown
-	Backoff        = tree.Backoff
-	BackoffKind    = tree.BackoffKind
-	Budget         = tree.Budget
-	Cause          = tree.Cause
-	CauseKind      = tree.CauseKind
-	ChildEvent     = tree.ChildEvent
-	ChildSpec      = tree.ChildSpec
-	Decision       = tree.Decision
-	Delete         = tree.Delete
-	Depend         = tree.Depend
-	Dependency     = tree.Dependency
-	Drain          = tree.Drain
-	Edit           = tree.Edit
-	Epoch          = tree.Epoch
-	EventType      = tree.EventType
-	Evict          = tree.Evict
-	Exhausted      = tree.Exhausted
-	Exit           = tree.Exit
-	ExitList       = tree.ExitList
-	ExitReason     = tree.ExitReason
-	ExitRules      = tree.ExitRules
-	Follow         = tree.Follow
-	Followed       = tree.Followed
-	Input          = tree.Input
-	LastWord       = tree.LastWord
-	Limit          = tree.Limit
-	Liveness       = tree.Liveness
-	LocalBudget    = tree.LocalBudget
-	Member         = tree.Member
-	Move           = tree.Move
-	NodeLost       = tree.NodeLost
-	Nodes          = tree.Nodes
-	Order          = tree.Order
-	Pace           = tree.Pace
-	Pause          = tree.Pause
-	PauseNode      = tree.PauseNode
-	PauseStatus    = tree.PauseStatus
-	Phase          = tree.Phase
-	Placement      = tree.Placement
-	Pool           = tree.Pool
-	Probe          = tree.Probe
-	Program        = tree.Program
-	Readiness      = tree.Readiness
-	Ref            = tree.Ref
-	Request        = tree.Request
-	Reset          = tree.Reset
-	Restart        = tree.Restart
-	RestartPolicy  = tree.RestartPolicy
-	RestartType    = tree.RestartType
-	Resume         = tree.Resume
-	ResumeNode     = tree.ResumeNode
-	Returned       = tree.Returned
-	Rollout        = tree.Rollout
-	RolloutPhase   = tree.RolloutPhase
-	RolloutStatus  = tree.RolloutStatus
-	RolloutVerb    = tree.RolloutVerb
-	Scale          = tree.Scale
-	Scaled         = tree.Scaled
-	Scope          = tree.Scope
-	Severity       = tree.Severity
-	Spec           = tree.Spec
-	Spread         = tree.Spread
-	Stamp          = tree.Stamp
-	Start          = tree.Start
-	Status         = tree.Status
-	Stop           = tree.Stop
-	Strategy       = tree.Strategy
-	SupervisorSpec = tree.SupervisorSpec
-	TreeStatus     = tree.TreeStatus
-	Turn           = tree.Turn
-	UpdatePolicy   = tree.UpdatePolicy
-	Verdict        = tree.Verdict
-)
+// These names come from package tree, which describes the fields. A program that supervises goroutines thus needs
+// only this package. Values that occur only in a cluster, such as tree.VerdictMove, are left out.
 
-// Constants of package tree.
+// Strategy says which siblings restart together with a failed child.
+type Strategy = tree.Strategy
+
+// The strategies.
 const (
-	ApartSoftly        = tree.ApartSoftly
-	ApartStrictly      = tree.ApartStrictly
-	AutoAll            = tree.AutoAll
-	AutoAny            = tree.AutoAny
-	AutoNever          = tree.AutoNever
-	CauseAutonomy      = tree.CauseAutonomy
-	CauseConfirmed     = tree.CauseConfirmed
-	CauseCrash         = tree.CauseCrash
-	CauseDependency    = tree.CauseDependency
-	CauseDrain         = tree.CauseDrain
-	CauseEscalation    = tree.CauseEscalation
-	CauseExit          = tree.CauseExit
-	CauseFatal         = tree.CauseFatal
-	CauseGroup         = tree.CauseGroup
-	CauseInitial       = tree.CauseInitial
-	CauseNodeLost      = tree.CauseNodeLost
-	CauseNodes         = tree.CauseNodes
-	CauseOperator      = tree.CauseOperator
-	CauseOrdered       = tree.CauseOrdered
-	CausePlacement     = tree.CausePlacement
-	CauseResume        = tree.CauseResume
-	CauseRetry         = tree.CauseRetry
-	CauseRevert        = tree.CauseRevert
-	CauseShutdown      = tree.CauseShutdown
-	CauseUpdate        = tree.CauseUpdate
-	CauseWord          = tree.CauseWord
-	DefaultBackoffBase = tree.DefaultBackoffBase
-	DefaultBackoffMax  = tree.DefaultBackoffMax
-	DefaultGrace       = tree.DefaultGrace
-	DefaultMaxRestarts = tree.DefaultMaxRestarts
-	DefaultMaxSeconds  = tree.DefaultMaxSeconds
-	DefaultMinReady    = tree.DefaultMinReady
-	DefaultParallel    = tree.DefaultParallel
-	DefaultPoolMax     = tree.DefaultPoolMax
-	DefaultUpdateTime  = tree.DefaultUpdateTime
-	EmbeddedLabel      = tree.EmbeddedLabel
-	EventAsked         = tree.EventAsked
-	EventCrashed       = tree.EventCrashed
-	EventExited        = tree.EventExited
-	EventFenced        = tree.EventFenced
-	EventRestarted     = tree.EventRestarted
-	EventSpawned       = tree.EventSpawned
-	EventStarted       = tree.EventStarted
-	ExitError          = tree.ExitError
-	ExitKilled         = tree.ExitKilled
-	ExitNormal         = tree.ExitNormal
-	ExitTimeout        = tree.ExitTimeout
-	Exponential        = tree.Exponential
-	Fixed              = tree.Fixed
-	Halt               = tree.Halt
-	LabelYes           = tree.LabelYes
-	MaxAfter           = tree.MaxAfter
-	MaxBecause         = tree.MaxBecause
-	MaxChildren        = tree.MaxChildren
-	MaxDepth           = tree.MaxDepth
-	MaxInputs          = tree.MaxInputs
-	MaxRestarts        = tree.MaxRestarts
-	MaxShare           = tree.MaxShare
-	MaxUpdateWait      = tree.MaxUpdateWait
-	MaxWhy             = tree.MaxWhy
-	OneForAll          = tree.OneForAll
-	OneForOne          = tree.OneForOne
-	Pack               = tree.Pack
-	Permanent          = tree.Permanent
-	PhaseAway          = tree.PhaseAway
-	PhaseBackoff       = tree.PhaseBackoff
-	PhaseFailed        = tree.PhaseFailed
-	PhaseFinished      = tree.PhaseFinished
-	PhasePaused        = tree.PhasePaused
-	PhasePending       = tree.PhasePending
-	PhaseRunning       = tree.PhaseRunning
-	PhaseStarting      = tree.PhaseStarting
-	PhaseStopped       = tree.PhaseStopped
-	PhaseStopping      = tree.PhaseStopping
-	RestForOne         = tree.RestForOne
-	RetryBy            = tree.RetryBy
-	RolloutHalted      = tree.RolloutHalted
-	RolloutPause       = tree.RolloutPause
-	RolloutResume      = tree.RolloutResume
-	RolloutRevert      = tree.RolloutRevert
-	RolloutReverted    = tree.RolloutReverted
-	RolloutReverting   = tree.RolloutReverting
-	RolloutUpdating    = tree.RolloutUpdating
-	Run                = tree.Run
-	ScopeChild         = tree.ScopeChild
-	ScopeSupervisor    = tree.ScopeSupervisor
-	SeverityCritical   = tree.SeverityCritical
-	SeverityFatal      = tree.SeverityFatal
-	SeverityWarning    = tree.SeverityWarning
-	SpreadOut          = tree.SpreadOut
-	Temporary          = tree.Temporary
-	Transient          = tree.Transient
-	TreeDegraded       = tree.TreeDegraded
-	TreeFailed         = tree.TreeFailed
-	TreeFinished       = tree.TreeFinished
-	TreeRunning        = tree.TreeRunning
-	TreeStopped        = tree.TreeStopped
-	TurnTries          = tree.TurnTries
-	TurnWaits          = tree.TurnWaits
-	VerdictEscalate    = tree.VerdictEscalate
-	VerdictFail        = tree.VerdictFail
-	VerdictFinish      = tree.VerdictFinish
-	VerdictMove        = tree.VerdictMove
-	VerdictPause       = tree.VerdictPause
-	VerdictPlace       = tree.VerdictPlace
-	VerdictRemove      = tree.VerdictRemove
-	VerdictReset       = tree.VerdictReset
-	VerdictRestart     = tree.VerdictRestart
-	VerdictResume      = tree.VerdictResume
-	VerdictScale       = tree.VerdictScale
-	VerdictShutdown    = tree.VerdictShutdown
-	VerdictStart       = tree.VerdictStart
-	VerdictStay        = tree.VerdictStay
-	VerdictStop        = tree.VerdictStop
-	VerdictStopped     = tree.VerdictStopped
-	VerdictUp          = tree.VerdictUp
-	VerdictUpdate      = tree.VerdictUpdate
-	VerdictWait        = tree.VerdictWait
+	OneForOne  Strategy = tree.OneForOne  // only the failed child restarts
+	OneForAll  Strategy = tree.OneForAll  // all children restart
+	RestForOne Strategy = tree.RestForOne // the failed child and the children after it restart
 )
 
-// Errors of package tree.
+// RestartPolicy is a supervisor's restart limit and back-off.
+type RestartPolicy = tree.RestartPolicy
+
+// DefaultRestartPolicy allows 5 restarts in 60 s, with a back-off that grows from 1 s to 60 s.
+func DefaultRestartPolicy() RestartPolicy { return tree.DefaultRestartPolicy() }
+
+// Backoff is the delay before a restart.
+type Backoff = tree.Backoff
+
+// BackoffKind says whether the delay before a restart grows.
+type BackoffKind = tree.BackoffKind
+
+// The kinds of back-off.
+const (
+	Fixed       BackoffKind = tree.Fixed
+	Exponential BackoffKind = tree.Exponential
+)
+
+// Scope says whose restarts count against one restart limit.
+type Scope = tree.Scope
+
+// The scopes of a restart limit.
+const (
+	ScopeChild      Scope = tree.ScopeChild      // each child has its own limit
+	ScopeSupervisor Scope = tree.ScopeSupervisor // all children share one limit
+)
+
+// RestartType says after which ends a child is restarted.
+type RestartType = tree.RestartType
+
+// The restart types.
+const (
+	Permanent RestartType = tree.Permanent // always
+	Transient RestartType = tree.Transient // only after an error or a panic
+	Temporary RestartType = tree.Temporary // never
+)
+
+// Exhausted says what follows when a child has reached its restart limit.
+type Exhausted = tree.Exhausted
+
+// AutoShutdown says when a supervisor ends because its significant children have ended.
+type AutoShutdown = tree.AutoShutdown
+
+// The kinds of automatic shutdown.
+const (
+	AutoNever AutoShutdown = tree.AutoNever
+	AutoAny   AutoShutdown = tree.AutoAny
+	AutoAll   AutoShutdown = tree.AutoAll
+)
+
+// Spec describes a whole tree, as a tree file does.
+type Spec = tree.Spec
+
+// ChildEvent is something that happened to one run of a child.
+type ChildEvent = tree.ChildEvent
+
+// EventType says what happened to a run.
+type EventType = tree.EventType
+
+// The types of events.
+const (
+	EventStarted EventType = tree.EventStarted
+	EventExited  EventType = tree.EventExited
+	EventCrashed EventType = tree.EventCrashed
+
+	// EventHeartbeat is a heartbeat of a component.
+	EventHeartbeat EventType = "heartbeat"
+	// EventStuck means that a component was asked to stop and did not return within its grace period.
+	EventStuck EventType = "stuck"
+	// EventReturned means that a stuck component has returned.
+	EventReturned EventType = "returned"
+)
+
+// ExitReason says how a run ended.
+type ExitReason = tree.ExitReason
+
+// The reasons of an exit.
+const (
+	ExitNormal  ExitReason = tree.ExitNormal
+	ExitError   ExitReason = tree.ExitError
+	ExitKilled  ExitReason = tree.ExitKilled
+	ExitTimeout ExitReason = tree.ExitTimeout
+)
+
+// Epoch is the number of a run. Later runs have higher epochs.
+type Epoch = tree.Epoch
+
+// Decision is what the supervisor decided for one child, and why.
+type Decision = tree.Decision
+
+// Stamp is the position and the time of a Decision.
+type Stamp = tree.Stamp
+
+// Verdict is the outcome of a Decision.
+type Verdict = tree.Verdict
+
+// The verdicts.
+const (
+	VerdictStart    Verdict = tree.VerdictStart
+	VerdictUp       Verdict = tree.VerdictUp
+	VerdictRestart  Verdict = tree.VerdictRestart
+	VerdictEscalate Verdict = tree.VerdictEscalate
+	VerdictShutdown Verdict = tree.VerdictShutdown
+	VerdictFinish   Verdict = tree.VerdictFinish
+	VerdictFail     Verdict = tree.VerdictFail
+	VerdictStop     Verdict = tree.VerdictStop
+	VerdictStopped  Verdict = tree.VerdictStopped
+	VerdictRemove   Verdict = tree.VerdictRemove
+	VerdictWait     Verdict = tree.VerdictWait
+	VerdictUpdate   Verdict = tree.VerdictUpdate
+	VerdictPause    Verdict = tree.VerdictPause
+	VerdictResume   Verdict = tree.VerdictResume
+	VerdictReset    Verdict = tree.VerdictReset
+)
+
+// Cause says what led to a Decision.
+type Cause = tree.Cause
+
+// CauseKind is the kind of a Cause.
+type CauseKind = tree.CauseKind
+
+// The kinds of causes.
+const (
+	CauseInitial    CauseKind = tree.CauseInitial
+	CauseConfirmed  CauseKind = tree.CauseConfirmed
+	CauseCrash      CauseKind = tree.CauseCrash
+	CauseExit       CauseKind = tree.CauseExit
+	CauseFatal      CauseKind = tree.CauseFatal
+	CauseWord       CauseKind = tree.CauseWord
+	CauseGroup      CauseKind = tree.CauseGroup
+	CauseEscalation CauseKind = tree.CauseEscalation
+	CauseRetry      CauseKind = tree.CauseRetry
+	CauseShutdown   CauseKind = tree.CauseShutdown
+	CauseOrdered    CauseKind = tree.CauseOrdered
+	CauseOperator   CauseKind = tree.CauseOperator
+	CauseResume     CauseKind = tree.CauseResume
+	CauseUpdate     CauseKind = tree.CauseUpdate
+)
+
+// Budget says how much of its restart limit a child has used.
+type Budget = tree.Budget
+
+// Status is the current state of a child.
+type Status = tree.Status
+
+// Phase is the step of its run that a child is in.
+type Phase = tree.Phase
+
+// The phases.
+const (
+	PhasePending  Phase = tree.PhasePending
+	PhaseBackoff  Phase = tree.PhaseBackoff
+	PhaseStarting Phase = tree.PhaseStarting
+	PhaseRunning  Phase = tree.PhaseRunning
+	PhaseStopping Phase = tree.PhaseStopping
+	PhaseFinished Phase = tree.PhaseFinished
+	PhaseFailed   Phase = tree.PhaseFailed
+	PhaseStopped  Phase = tree.PhaseStopped
+	PhasePaused   Phase = tree.PhasePaused
+)
+
+// PauseStatus says who paused a child, and why.
+type PauseStatus = tree.PauseStatus
+
+// Input is a command for Handle.Do: Start, Stop, Restart, Pause, Resume or Reset.
+type Input = tree.Input
+
+// Start is the command that starts a child that is down.
+type Start = tree.Start
+
+// Stop is the command that stops a child until it is started again.
+type Stop = tree.Stop
+
+// Restart is the command that restarts a child. It does not count as a restart.
+type Restart = tree.Restart
+
+// Pause is the command that keeps a child from being started or restarted.
+type Pause = tree.Pause
+
+// Resume is the command that ends a pause.
+type Resume = tree.Resume
+
+// Reset is the command that forgets the restarts that were counted for a child.
+type Reset = tree.Reset
+
+// DefaultGrace is the default of Child.Grace.
+const DefaultGrace = tree.DefaultGrace
+
+// Errors of the methods of Handle.
 var (
+	// ErrRefused means that a command or an event is not possible now.
 	ErrRefused = tree.ErrRefused
-	ErrStale   = tree.ErrStale
+	// ErrUnknown means that there is no child at a path.
 	ErrUnknown = tree.ErrUnknown
 )
 
-// Asked calls tree.Asked.
-func Asked(by string, why string) string { return tree.Asked(by, why) }
-
-// DefaultRestartPolicy calls tree.DefaultRestartPolicy.
-func DefaultRestartPolicy() RestartPolicy { return tree.DefaultRestartPolicy() }
-
-// ExitSignals calls tree.ExitSignals.
-func ExitSignals() []string { return tree.ExitSignals() }
-
-// FuncLabel calls tree.FuncLabel.
-func FuncLabel(name string) string { return tree.FuncLabel(name) }
-
-// LabelFunc calls tree.LabelFunc.
-func LabelFunc(label string) (name string, ok bool) { return tree.LabelFunc(label) }
-
-// ParseExit calls tree.ParseExit.
-func ParseExit(text string) (Exit, error) { return tree.ParseExit(text) }
-
-// TreeName calls tree.TreeName.
-func TreeName(path string) string { return tree.TreeName(path) }
-
-// ValidFunc calls tree.ValidFunc.
-func ValidFunc(name string) error { return tree.ValidFunc(name) }
+// ErrStale is the error of an Entry whose event is about a run that is over.
+var ErrStale = tree.ErrStale

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"math"
 	"time"
-
-	"github.com/selfware/selfware/tree"
 )
 
 // This file reads the JSON of the Rust crate selfware. tree/rust_keys.go explains why json.Unmarshal only refuses it.
@@ -29,11 +27,11 @@ func UnmarshalRustJSON[T RestartPolicy | Backoff | Strategy](data []byte, v *T) 
 	value := *v
 	var err error
 	switch into := any(&value).(type) {
-	case *tree.RestartPolicy:
+	case *RestartPolicy:
 		err = readRustPolicy(data, into)
-	case *tree.Backoff:
+	case *Backoff:
 		err = readRustBackoff(data, into)
-	case *tree.Strategy:
+	case *Strategy:
 		err = readRustStrategy(data, into)
 	}
 	if err != nil {
@@ -43,14 +41,14 @@ func UnmarshalRustJSON[T RestartPolicy | Backoff | Strategy](data []byte, v *T) 
 	return nil
 }
 
-func readRustStrategy(data []byte, s *tree.Strategy) error {
+func readRustStrategy(data []byte, s *Strategy) error {
 	err := json.Unmarshal(data, s)
-	rustNames := map[tree.Strategy]tree.Strategy{"OneForOne": tree.OneForOne, "OneForAll": tree.OneForAll, "RestForOne": tree.RestForOne}
+	rustNames := map[Strategy]Strategy{"OneForOne": OneForOne, "OneForAll": OneForAll, "RestForOne": RestForOne}
 	*s = cmp.Or(rustNames[*s], *s)
 	return err
 }
 
-func readRustPolicy(data []byte, p *tree.RestartPolicy) error {
+func readRustPolicy(data []byte, p *RestartPolicy) error {
 	var given struct {
 		MaxRestarts *int            `json:"max_restarts"`
 		MaxSeconds  *int64          `json:"max_seconds"`
@@ -60,7 +58,7 @@ func readRustPolicy(data []byte, p *tree.RestartPolicy) error {
 	err := json.Unmarshal(data, &given)
 	if err == nil {
 		err = json.Unmarshal(data, &struct {
-			*tree.RestartPolicy
+			*RestartPolicy
 			// These fields hide the keys that a policy refuses.
 			Backoff     json.RawMessage `json:"backoff"`
 			RustBackoff json.RawMessage `json:"backoff_strategy"`
@@ -82,7 +80,7 @@ func readRustPolicy(data []byte, p *tree.RestartPolicy) error {
 	return cmp.Or(windowErr, err)
 }
 
-func readRustBackoff(data []byte, b *tree.Backoff) (err error) {
+func readRustBackoff(data []byte, b *Backoff) (err error) {
 	var keys map[string]json.RawMessage
 	var own struct{ Kind, Base, Max json.RawMessage }
 	if json.Unmarshal(data, &keys) != nil || json.Unmarshal(data, &own) != nil {
@@ -90,7 +88,7 @@ func readRustBackoff(data []byte, b *tree.Backoff) (err error) {
 	}
 	if len(keys) == 0 || own.Kind != nil || own.Base != nil || own.Max != nil {
 		return json.Unmarshal(data, &struct {
-			*tree.Backoff
+			*Backoff
 			// These fields hide the keys that a backoff refuses.
 			Fixed, Exponential json.RawMessage
 		}{Backoff: b})
@@ -100,7 +98,7 @@ func readRustBackoff(data []byte, b *tree.Backoff) (err error) {
 }
 
 // parseRustBackoff reads a backoff that must have one of the forms of the Rust crate.
-func parseRustBackoff(data []byte) (tree.Backoff, error) {
+func parseRustBackoff(data []byte) (Backoff, error) {
 	var given struct {
 		Fixed *struct {
 			Seconds *int64 `json:"seconds"`
@@ -112,16 +110,16 @@ func parseRustBackoff(data []byte) (tree.Backoff, error) {
 	}
 	switch err := json.Unmarshal(data, &given); {
 	case err != nil:
-		return tree.Backoff{}, fmt.Errorf("%s: %w", rustBackoffForms, err)
+		return Backoff{}, fmt.Errorf("%s: %w", rustBackoffForms, err)
 	case (given.Fixed == nil) == (given.Exponential == nil):
-		return tree.Backoff{}, errors.New(rustBackoffForms)
+		return Backoff{}, errors.New(rustBackoffForms)
 	case given.Fixed != nil:
 		wait, err := secondsToDuration("Fixed.seconds", given.Fixed.Seconds)
-		return tree.Backoff{Kind: tree.Fixed, Base: wait}, err
+		return Backoff{Kind: Fixed, Base: wait}, err
 	}
 	base, baseErr := secondsToDuration("Exponential.base_seconds", given.Exponential.Base)
 	longest, err := secondsToDuration("Exponential.max_seconds", given.Exponential.Max)
-	return tree.Backoff{Kind: tree.Exponential, Base: base, Max: longest}, cmp.Or(baseErr, err)
+	return Backoff{Kind: Exponential, Base: base, Max: longest}, cmp.Or(baseErr, err)
 }
 
 const rustBackoffForms = `a backoff must be like {"Fixed":{"seconds":2}} or {"Exponential":{"base_seconds":1,"max_seconds":60}}`

@@ -115,9 +115,9 @@ func TestPurity(t *testing.T) {
 		{"placement/a.go", `import _ "net/http"`, "may not import net/http"},
 		{"placement/a.go", `import . "time"`, "a dot import"},
 		{"placement/a.go", `import _ "math/bits"`, ""},
-		{"supervisor/local.go", `import _ "os"`, ""},
+		{"supervisor/a.go", `import _ "os"`, ""},
 		{"supervisor/breaker/breaker_linux.go", `import _ "os"`, ""},
-		{"placement/local.go", `import _ "os"`, "may not import os"},
+		{"placement/breaker.go", `import _ "os"`, "may not import os"},
 		{"supervisor/core/a_test.go", `import _ "os"`, ""},
 		{"supervisor/health/a.go", `import _ "net"`, ""},
 		{"runner/a.go", `import _ "os"`, ""},
@@ -161,7 +161,7 @@ func TestMapOrder(t *testing.T) {
 		{"supervisor/core/a.go", head + "var x = slices.Collect(maps.Values(map[int]int{}))", "maps.Values has no order"},
 		{"supervisor/core/a.go", head + "func f(s []int) { for range s {}; for range 3 {} }", ""},
 		{"supervisor/core/a.go", "func f() { for range unknown {} }", "cannot tell the type"},
-		{"supervisor/local.go", head + "func f() { for range m {} }", ""},
+		{"supervisor/a.go", head + "func f() { for range m {} }", ""},
 		{"runner/a.go", head + "func f() { for range m {} }", ""},
 	})
 }

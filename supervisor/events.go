@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/selfware/selfware/tree"
 )
 
 // Entry is an entry of a supervisor's log: an event, or a decision that followed from one.
@@ -14,12 +12,12 @@ type Entry struct {
 	Time time.Time
 	// Event is what happened to a child, or nil for a decision. Its field Ordered says that the child
 	// had been asked to stop, so that its end is not a failure.
-	Event *tree.ChildEvent
+	Event *ChildEvent
 	// Err, for an event, is what the component returned; a *PanicError has the stack. It is ErrStale for
 	// an event from Handle.Send that is not about a current life.
 	Err error
 	// Decision is what was decided, and why; nil for an event.
-	Decision *tree.Decision
+	Decision *Decision
 	// Dropped is how many entries before this one were dropped because the channel was full.
 	Dropped int
 }
@@ -43,7 +41,7 @@ func (e Entry) String() string {
 	if e.Event.Detail != "" {
 		what += ": " + e.Event.Detail
 	}
-	if e.Err == tree.ErrStale {
+	if e.Err == ErrStale {
 		what += " (stale)"
 	}
 	return what
@@ -61,7 +59,7 @@ func (e Entry) childPath() string {
 // for a reader: entries that do not fit are dropped and counted (Entry.Dropped). Use WithEvents if no
 // entry may be lost.
 //
-// For an unbuffered channel, up to EntryLimit entries are queued. When the supervisor has ended, the
+// For an unbuffered channel, up to 1,000 entries are queued. When the supervisor has ended, the
 // queued entries are dropped once nobody has received one for a second. The supervisor does not close
 // the channel; you may close it after Handle.Wait. Only the channel of the outermost supervisor is used.
 func (b *Builder) WithLog(log chan<- Entry) *Builder {
@@ -74,7 +72,7 @@ func (b *Builder) WithLog(log chan<- Entry) *Builder {
 // another. No entry is lost.
 //
 // The function runs in a separate goroutine. It may call the methods of a Handle, except for Wait, Stop
-// and Ready. If it is slow, the supervisor continues; but once EntryLimit entries are queued, no
+// and Ready. If it is slow, the supervisor continues; but once 1,000 entries are queued, no
 // component starts until the function has caught up. Handle.Wait returns after the function has handled
 // the last entry. If the function panics, the panic is logged, and the function is called with the next
 // entry.
@@ -83,9 +81,9 @@ func (b *Builder) WithEvents(f func(Entry)) *Builder {
 	return b
 }
 
-// EntryLimit is how many entries may wait for a function of WithEvents, or for the reader of a
+// entryLimit is how many entries may wait for a function of WithEvents, or for the reader of a
 // channel without a buffer.
-const EntryLimit = 1000
+const entryLimit = 1000
 
 // listener is a function that gets the entries about a child and everything below it.
 type listener struct {
@@ -170,14 +168,14 @@ func (b *eventLog) removeListeners(path string) {
 
 func (b *eventLog) hasReaders() bool { return b.out != nil || len(b.listeners) > 0 }
 
-func (b *eventLog) logEvent(ev tree.ChildEvent, err error) {
+func (b *eventLog) logEvent(ev ChildEvent, err error) {
 	if b.hasReaders() {
 		seen := ev // a copy, so that the event is on the heap only if it is logged
 		b.writeEntry(Entry{Event: &seen, Err: err})
 	}
 }
 
-func (b *eventLog) logDecision(d *tree.Decision) {
+func (b *eventLog) logDecision(d *Decision) {
 	if b.hasReaders() {
 		worded := d.InWords()
 		b.writeEntry(Entry{Decision: &worded})
@@ -205,7 +203,7 @@ func (b *eventLog) writeEntry(e Entry) {
 // trySend passes an entry to the channel if there is room.
 func (b *eventLog) trySend(e Entry) bool {
 	if b.closed != nil {
-		return b.channelQueue.put(e, EntryLimit)
+		return b.channelQueue.put(e, entryLimit)
 	}
 	select {
 	case b.out <- e:
@@ -218,13 +216,13 @@ func (b *eventLog) trySend(e Entry) bool {
 // isBacklogged reports whether so many entries are queued for the listeners that no component may start.
 // If so, caughtUp is called when the queue is empty.
 func (b *eventLog) isBacklogged(caughtUp func()) bool {
-	return len(b.listeners) > 0 && b.listenerQueue.isBacklogged(EntryLimit, caughtUp)
+	return len(b.listeners) > 0 && b.listenerQueue.isBacklogged(entryLimit, caughtUp)
 }
 
 // close waits until all entries have been read. It calls onSlow if the listeners make no progress for
 // DefaultGrace.
 func (b *eventLog) close(onSlow func()) {
-	if !b.listenerQueue.flush(tree.DefaultGrace) {
+	if !b.listenerQueue.flush(DefaultGrace) {
 		onSlow()
 		b.listenerQueue.flush(0)
 	}

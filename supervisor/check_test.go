@@ -182,7 +182,7 @@ func TestLogHasTheStackOfEveryPanic(t *testing.T) {
 			c.act(h)
 			time.Sleep(time.Hour)
 			_ = h.Stop(t.Context()) // it returns the panic of the shutdown
-			if len(places) != 1 || !strings.Contains(places[0], "local_check_test.go:") {
+			if len(places) != 1 || !strings.Contains(places[0], "check_test.go:") {
 				t.Errorf("%s: the panic is logged at %q:\n%s", name, places, log.read())
 			}
 		})

@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -201,8 +202,8 @@ func TestLocalBuildKeeps(t *testing.T) {
 func TestLocalJSON(t *testing.T) {
 	three := 3
 	for _, v := range []any{
-		BackoffStrategy{Kind: tree.Exponential, Base: time.Second, Max: time.Minute},
-		BackoffStrategy{Kind: tree.Fixed, Base: 2 * time.Second},
+		Backoff{Kind: tree.Exponential, Base: time.Second, Max: time.Minute},
+		Backoff{Kind: tree.Fixed, Base: 2 * time.Second},
 		tree.RestartPolicy{MaxRestarts: 3, MaxSeconds: 30 * time.Second, Backoff: tree.Backoff{Kind: tree.Fixed, Base: 2 * time.Second}},
 		tree.DefaultRestartPolicy(),
 		tree.OneForOne, tree.OneForAll, tree.RestForOne,
@@ -709,7 +710,7 @@ func TestLocalVerbs(t *testing.T) {
 		}
 		expect(t, d.read(), "0s +a, 0s -a, 0s +a, 0s -a, 0s +a")
 		for in, want := range map[tree.Input]error{
-			tree.Stop{Path: "t/b"}: tree.ErrUnknown, tree.Move{Path: "t/a"}: tree.ErrRefused, tree.Drain{Node: LocalNode}: tree.ErrRefused,
+			tree.Stop{Path: "t/b"}: tree.ErrUnknown, tree.Move{Path: "t/a"}: tree.ErrRefused, tree.Drain{Node: core.LocalNode}: tree.ErrRefused,
 		} {
 			if _, err := h.Do(in); !errors.Is(err, want) {
 				t.Errorf("%+v: %v", in, err)
@@ -800,7 +801,7 @@ func TestLocalSendWaits(t *testing.T) {
 			last <- err
 		}()
 		synctest.Wait()
-		if sent != SendLimit {
+		if sent != sendLimit {
 			t.Errorf("%d sent", sent)
 		}
 		close(l.done)

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/supervisor/core"
-	"github.com/selfware/selfware/tree"
 )
 
 // Ready waits until all children are up: each component runs, and has called Ready if Child.Ready is
@@ -63,7 +62,7 @@ func (l *eventLoop) answerReadyWaiters() {
 // workersNotUp lists the workers that neither run nor have finished, except those that are being removed.
 func (l *eventLoop) workersNotUp() []*localChild {
 	return l.filterWorkers(func(c *localChild) bool {
-		return !c.node.IsRetired() && c.node.Phase() != tree.PhaseRunning && c.node.Phase() != tree.PhaseFinished
+		return !c.node.IsRetired() && c.node.Phase() != PhaseRunning && c.node.Phase() != PhaseFinished
 	})
 }
 
@@ -82,7 +81,7 @@ func (l *eventLoop) notUpError(why error) error {
 }
 
 // slowStart is how long a component may take to call Ready before a warning is logged.
-const slowStart = tree.DefaultGrace
+const slowStart = DefaultGrace
 
 // warnNotReady logs that a component has not called Ready yet, since other children may wait for it.
 func (l *eventLoop) warnNotReady(f *localLife) {

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
 
@@ -127,7 +126,7 @@ func isClosedErrorText(errText string) bool {
 }
 
 // exhaustedError returns the error of a supervisor that gave up.
-func (l *eventLoop) exhaustedError(d *tree.Decision) error {
+func (l *eventLoop) exhaustedError(d *Decision) error {
 	c := &chain{ErrExhausted.Error() + ": " + d.InWords().Sentence, []error{ErrExhausted}}
 	if l.origin.err != nil {
 		c.errs = append(c.errs, l.origin.err)
@@ -158,10 +157,10 @@ func (l *eventLoop) finalError() error {
 // If the supervisor is ending, it also saves the error for Handle.Wait. It also logs the panic of a component
 // that was stopped for a failure, since the tree receives only that failure.
 func (l *eventLoop) noteStopError(f *localLife) {
-	toStop := f.ordered || f.forcedEnd == nil && !f.endReported && f.child.node.Phase() == tree.PhaseStopping
+	toStop := f.ordered || f.forcedEnd == nil && !f.endReported && f.child.node.Phase() == PhaseStopping
 	path, failure, word := f.child.node.Path(), f.realError(), f.result.Word
 	switch p, panicked := f.result.Err.(*PanicError); {
-	case failure.err == nil, word == tree.VerdictFinish, word == tree.VerdictFail: // Finish and DoNotRestart affect only the child itself
+	case failure.err == nil, word == VerdictFinish, word == VerdictFail: // Finish and DoNotRestart affect only the child itself
 		return
 	case panicked && (toStop || f.forcedEnd != nil):
 		l.logPanic(path, path+" failed while it stopped: "+failure.text, p)
@@ -188,7 +187,7 @@ func (o *inputOrigin) String() string {
 
 // stopCauses has the context.Cause for components that must stop, by the epoch of the step that decided it.
 type stopCauses struct {
-	byEpoch map[tree.Epoch]error
+	byEpoch map[Epoch]error
 	// limit is the size at which the causes that are no longer needed are dropped. It grows with the number of
 	// causes that are needed, so that many stops at once take linear time.
 	limit int
@@ -201,7 +200,7 @@ const minStopCauses = 8
 
 // saveStopCause saves the context.Cause for the components that the step with epoch e has ordered to
 // stop, since some of them are cancelled later. It also drops the causes that are no longer needed.
-func (l *eventLoop) saveStopCause(e tree.Epoch) {
+func (l *eventLoop) saveStopCause(e Epoch) {
 	causes := &l.stopCauses
 	if !l.tree.Root().IsStopping() {
 		if causes.limit > minStopCauses { // clearing a map that was large would be slow each time
@@ -214,7 +213,7 @@ func (l *eventLoop) saveStopCause(e tree.Epoch) {
 		return
 	}
 	if len(causes.byEpoch) >= causes.limit {
-		needed := make(map[tree.Epoch]error)
+		needed := make(map[Epoch]error)
 		for old, cause := range causes.byEpoch { // order-free: a map is filled
 			if l.tree.IsBatchStopping(old) {
 				needed[old] = cause

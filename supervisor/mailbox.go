@@ -25,7 +25,7 @@ type mail struct {
 
 // mailbox queues the messages to the event loop. Senders never block. Its size is still bounded: there
 // are a few messages per child (a life starts and ends once, and has two timers and a check), one message for
-// each caller of a Handle that waits for a result, and SendLimit events.
+// each caller of a Handle that waits for a result, and sendLimit events.
 type mailbox struct {
 	mu    sync.Mutex
 	items []mail

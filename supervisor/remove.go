@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/supervisor/core"
-	"github.com/selfware/selfware/tree"
 )
 
 // This file removes children from a running supervisor. core/library_edits.go is the core's part.
@@ -60,9 +59,9 @@ func (l *eventLoop) onRemoveCall(call *editCall) {
 	case err != nil:
 		call.answer(err)
 	case n.Parent() == nil:
-		call.answer(fmt.Errorf("%w: cannot remove %s: it is the outermost supervisor; use Handle.Stop", tree.ErrRefused, n.Path()))
+		call.answer(fmt.Errorf("%w: cannot remove %s: it is the outermost supervisor; use Handle.Stop", ErrRefused, n.Path()))
 	case n.IsReplica():
-		call.answer(fmt.Errorf("%w: cannot remove %s: it is a replica; remove %s as a whole", tree.ErrRefused, n.Path(), n.Parent().Path()))
+		call.answer(fmt.Errorf("%w: cannot remove %s: it is a replica; remove %s as a whole", ErrRefused, n.Path(), n.Parent().Path()))
 	default:
 		call.awaited = l.beginRemoval(n, removedBy)
 		call.awaited.calls = append(call.awaited.calls, call)
@@ -77,7 +76,7 @@ func (l *eventLoop) beginRemoval(n *core.Child, by string) *removal {
 		}
 	}
 	l.origin = inputOrigin{why: "asked by " + by}
-	l.mustStep(core.LocalRetire{Stop: tree.Stop{Path: n.Path(), By: by}})
+	l.mustStep(core.LocalRetire{Stop: Stop{Path: n.Path(), By: by}})
 	r := &removal{node: n, by: by, index: l.index}
 	if l.removals.byNode == nil {
 		l.removals.byNode = make(map[*core.Child]*removal)
@@ -136,7 +135,7 @@ func (l *eventLoop) dropChild(n *core.Child, by string) {
 	l.edits.mu.Lock()
 	defer l.edits.mu.Unlock()
 	n.Walk(func(x *core.Child) { l.children[x.Slot()] = nil })
-	l.edits.drop = core.LocalDrop{Stop: tree.Stop{Path: n.Path(), By: by}}
+	l.edits.drop = core.LocalDrop{Stop: Stop{Path: n.Path(), By: by}}
 	l.mustStep(&l.edits.drop)
 	if !n.IsWorker() {
 		l.log.removeListeners(n.Path())

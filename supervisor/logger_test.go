@@ -59,7 +59,7 @@ func TestLogNeedsNoOption(t *testing.T) {
 	if err := sup.Run(t.Context()); !errors.Is(err, ErrExhausted) {
 		t.Error(err)
 	}
-	for _, want := range []string{"ERROR shop/mail panicked: broken; it may not restart, so shop gives up", "child=shop/mail", "local_test.go:", "panicInside"} {
+	for _, want := range []string{"ERROR shop/mail panicked: broken; it may not restart, so shop gives up", "child=shop/mail", "supervisor_test.go:", "panicInside"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing in %s", want, out.String())
 		}
@@ -162,15 +162,15 @@ func TestLogHandlerMayHang(t *testing.T) {
 		free := make(chan struct{})
 		l := lines{before: func(slog.Record) { <-free }}
 		runs := 0
-		h := start(t, New("t").WithLogger(slog.New(&l)).WithRestartPolicy(tree.RestartPolicy{MaxRestarts: 2 * LineLimit, MaxSeconds: time.Minute}).
+		h := start(t, New("t").WithLogger(slog.New(&l)).WithRestartPolicy(tree.RestartPolicy{MaxRestarts: 2 * lineLimit, MaxSeconds: time.Minute}).
 			AddChild("a", ComponentFunc(func(context.Context) error { runs++; return errBroken })))
 		began := time.Now()
-		if err := h.Wait(); !errors.Is(err, ErrExhausted) || runs != 2*LineLimit+1 || time.Since(began) > 2*flushTimeout {
+		if err := h.Wait(); !errors.Is(err, ErrExhausted) || runs != 2*lineLimit+1 || time.Since(began) > 2*flushTimeout {
 			t.Errorf("after %v and %d runs: %v", time.Since(began), runs, err)
 		}
 		close(free)
-		// The queue holds LineLimit lines. The handler has one more, unless it first ran after the queue was full.
-		if got := strings.Count(l.read(), "\n") + 1; got != LineLimit && got != LineLimit+1 {
+		// The queue holds lineLimit lines. The handler has one more, unless it first ran after the queue was full.
+		if got := strings.Count(l.read(), "\n") + 1; got != lineLimit && got != lineLimit+1 {
 			t.Errorf("%d lines", got)
 		}
 	})

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/supervisor/core"
-	"github.com/selfware/selfware/tree"
 )
 
 // This file reports which children wait for a stuck component. The next life of the stuck child must not
@@ -18,7 +17,7 @@ func (l *eventLoop) stuckChildren() []*localChild {
 		return nil
 	}
 	return l.filterWorkers(func(c *localChild) bool {
-		return c.life != nil && c.life.endReported && c.node.Phase() == tree.PhaseStarting
+		return c.life != nil && c.life.endReported && c.node.Phase() == PhaseStarting
 	})
 }
 
@@ -29,7 +28,7 @@ func describeWaitForStuck(n *core.Child, stuck []*localChild) string {
 		switch {
 		case c.node == n:
 			who = "its previous run"
-		case n.Phase() != tree.PhaseStarting || !n.WaitsFor(c.node):
+		case n.Phase() != PhaseStarting || !n.WaitsFor(c.node):
 			continue
 		}
 		return fmt.Sprintf("%s waits until %s has returned, which it did not within its grace of %v", n.Path(), who, c.grace)
@@ -39,7 +38,7 @@ func describeWaitForStuck(n *core.Child, stuck []*localChild) string {
 
 // childStatuses returns the status of every child. If a child waits for a stuck component, its Reason
 // says so.
-func (l *eventLoop) childStatuses() []tree.Status {
+func (l *eventLoop) childStatuses() []Status {
 	all, stuck := l.tree.Children(), l.stuckChildren()
 	for i := range all {
 		all[i].Reason = cmp.Or(describeWaitForStuck(l.tree.Lookup(all[i].Path), stuck), all[i].Reason)
@@ -48,7 +47,7 @@ func (l *eventLoop) childStatuses() []tree.Status {
 }
 
 // childStatus is like childStatuses, for one child.
-func (l *eventLoop) childStatus(path string) (tree.Status, bool) {
+func (l *eventLoop) childStatus(path string) (Status, bool) {
 	s, ok := l.tree.Child(path)
 	if ok {
 		s.Reason = cmp.Or(describeWaitForStuck(l.tree.Lookup(path), l.stuckChildren()), s.Reason)
@@ -58,12 +57,12 @@ func (l *eventLoop) childStatus(path string) (tree.Status, bool) {
 
 // childHistory returns the history of a child. If the child waits for a stuck component now, the last
 // decision says so.
-func (l *eventLoop) childHistory(path string) []tree.Decision {
+func (l *eventLoop) childHistory(path string) []Decision {
 	ds := l.tree.History(path)
 	if n := l.tree.Lookup(path); n != nil {
 		if why := describeWaitForStuck(n, l.stuckChildren()); why != "" {
-			ds = append(ds, tree.Decision{
-				Stamp: tree.Stamp{Index: l.index, Time: l.messageTime}, Path: path, Verdict: tree.VerdictWait, Epoch: n.Epoch(), Node: LocalNode,
+			ds = append(ds, Decision{
+				Stamp: Stamp{Index: l.index, Time: l.messageTime}, Path: path, Verdict: VerdictWait, Epoch: n.Epoch(), Node: core.LocalNode,
 				Before: n.Budget(), After: n.Budget(), Sentence: why,
 			})
 		}

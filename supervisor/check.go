@@ -7,7 +7,6 @@ import (
 	"reflect"
 
 	"github.com/selfware/selfware/internal/base/childcheck"
-	"github.com/selfware/selfware/tree"
 )
 
 // This file runs Child.Check beside each life of a worker. The check has a goroutine of its own, and a context that
@@ -50,7 +49,7 @@ func (c *Child) validateCheck(parent string) error {
 
 // startCheck starts the check of a life that is up, unless the life is paused or has been asked to stop.
 func (l *eventLoop) startCheck(f *localLife) {
-	if f.child.check == nil || f.check != nil || f.isPaused || f.ctx.Err() != nil || f.child.node.Phase() != tree.PhaseRunning {
+	if f.child.check == nil || f.check != nil || f.isPaused || f.ctx.Err() != nil || f.child.node.Phase() != PhaseRunning {
 		return
 	}
 	ctx, cancel := context.WithCancel(f.ctx)
@@ -86,15 +85,15 @@ func (l *eventLoop) onCheckReturned(f *localLife, end checkEnd) {
 	case f.check.isSuspended:
 		f.check = nil
 		l.startCheck(f) // the pause may be over already
-	case end.Err != nil && !end.isLate && f.child.node.Phase() != tree.PhaseStopping:
+	case end.Err != nil && !end.isLate && f.child.node.Phase() != PhaseStopping:
 		ev := end.toEvent()
 		l.cancelLife(f, &ev, &chain{ev.Detail, []error{end.Err}})
 	}
 }
 
 // toEvent returns the event that the life reports in place of its component's result.
-func (e checkEnd) toEvent() tree.ChildEvent {
-	ev := tree.ChildEvent{Type: tree.EventCrashed, Fatal: e.isFatal}
+func (e checkEnd) toEvent() ChildEvent {
+	ev := ChildEvent{Type: EventCrashed, Fatal: e.isFatal}
 	if e.Word != "" && !e.isFatal {
 		ev = e.Event()
 	}

@@ -34,11 +34,11 @@ func (l *eventLoop) warnAboutGrace(c *localChild) {
 	}
 }
 
-func (l *eventLoop) warnAboutPolicy(path string, p tree.RestartPolicy, children []tree.ChildSpec) {
+func (l *eventLoop) warnAboutPolicy(path string, p RestartPolicy, children []tree.ChildSpec) {
 	if base := p.Backoff.Base; base > 0 && base < time.Microsecond {
 		l.warnMissingUnit(path, "Backoff.Base", base)
 	}
-	if b := p.Backoff; b.Kind == tree.Exponential && b.Max < b.Base {
+	if b := p.Backoff; b.Kind == Exponential && b.Max < b.Base {
 		l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s: Backoff.Max is %s, less than the Base of %s: each restart comes after %s, without a back-off; set Max to the longest wait, such as time.Minute",
 			path, formatDuration(b.Max), formatDuration(b.Base), formatDuration(b.Max)))
 	}
@@ -46,7 +46,7 @@ func (l *eventLoop) warnAboutPolicy(path string, p tree.RestartPolicy, children 
 	for i := range children {
 		c := &children[i]
 		l.warnAboutChild(path, c)
-		if c.RestartType == tree.Temporary || p.Shared() && len(children) > 1 {
+		if c.RestartType == Temporary || p.Shared() && len(children) > 1 {
 			continue // it never restarts, or its siblings use up the limit too
 		}
 		most := p.MaxRestarts
@@ -75,7 +75,7 @@ func (l *eventLoop) warnAboutChild(path string, c *tree.ChildSpec) {
 
 // describeBackoffs lists the back-offs before the given number of restarts in a row, and returns their
 // sum. It stops as soon as the sum exceeds the period of the policy.
-func describeBackoffs(p tree.RestartPolicy, restarts int) (string, time.Duration) {
+func describeBackoffs(p RestartPolicy, restarts int) (string, time.Duration) {
 	var words []string
 	sum := time.Duration(0)
 	for i := 0; i < restarts && sum <= p.MaxSeconds; i++ {

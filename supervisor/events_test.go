@@ -27,7 +27,7 @@ func TestEventsLoseNothing(t *testing.T) {
 	for name, delay := range map[string]time.Duration{"fast": 0, "slow": time.Millisecond} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				const restarts = 2 * EntryLimit
+				const restarts = 2 * entryLimit
 				restarted, most := 0, 0
 				var runs atomic.Int64
 				b := failures(restarts).WithEvents(func(e Entry) {
@@ -44,7 +44,7 @@ func TestEventsLoseNothing(t *testing.T) {
 				if err := h.Wait(); !errors.Is(err, ErrExhausted) || restarted != restarts {
 					t.Errorf("%d restarts: %v", restarted, err)
 				}
-				if delay > 0 && most > EntryLimit {
+				if delay > 0 && most > entryLimit {
 					t.Errorf("%d restarts were ahead of the function", most)
 				}
 			})

@@ -14,13 +14,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// The files named local*.go supervise goroutines in one process. They are the only files that use
-// goroutines, channels and clocks; a lint keeps these out of the core. The package comment lists their
-// guarantees under "Promises to components".
-//
 // One goroutine, the event loop, owns the tree, and each life has its own goroutine. What a component
 // does becomes a ChildEvent, Step decides, and the resulting orders say which life starts or stops. All
-// children are on one node (LocalNode), so there is no placement. The log index counts inputs, and
+// children are on one node (core.LocalNode), so there is no placement. The log index counts inputs, and
 // cluster time is the time since Start.
 
 // Errors of an in-process supervisor.
@@ -31,11 +27,8 @@ var (
 	ErrExhausted = errors.New("supervisor gave up")
 	// ErrIDTaken means that Handle.Add found another child with the same id, which may be a removed child that has
 	// not returned yet. It wraps ErrRefused.
-	ErrIDTaken = fmt.Errorf("%w: the id is taken", tree.ErrRefused)
+	ErrIDTaken = fmt.Errorf("%w: the id is taken", ErrRefused)
 )
-
-// LocalNode is the node name in the decisions of an in-process supervisor.
-const LocalNode = core.LocalNode
 
 // Component is the work of a child. Run returns when the work has ended: nil is a normal exit, an error
 // is an abnormal exit, and a panic is a crash. Finish, DoNotRestart and Escalate make errors that also
@@ -61,13 +54,13 @@ type Child struct {
 	// ID is the child's name among its siblings: at most 64 letters, digits, '-', '_' and '.'.
 	ID string
 	// RestartType is Permanent if empty.
-	RestartType tree.RestartType
+	RestartType RestartType
 	// MaxRestarts overrides max_restarts of the supervisor's policy for this child.
 	MaxRestarts *int
 	// OnExhausted says what follows when the child cannot be kept running: it has reached its restart
 	// limit or, if it is a *Supervisor, it gives up. With nil the failure escalates: the supervisor
 	// above gives up, or restarts the nested supervisor.
-	OnExhausted *tree.Exhausted
+	OnExhausted *Exhausted
 	// Significant: when the child ends by itself and for good, its supervisor may end too; see
 	// Builder.WithAutoShutdown. It must be Transient or Temporary.
 	Significant bool
@@ -107,7 +100,7 @@ type Child struct {
 
 // Builder builds a Supervisor. Use New to make one.
 type Builder struct {
-	spec     tree.Spec
+	spec     Spec
 	children []addedChild
 	// These apply only to the outermost supervisor, except that the listeners of a nested supervisor get
 	// the entries about its own children.
@@ -120,18 +113,18 @@ type Builder struct {
 // New returns a builder with the defaults: one_for_one, 5 restarts in 60 s, and a back-off that grows
 // from 1 s to 60 s. The name is the first part of every path.
 func New(name string) *Builder {
-	return &Builder{spec: tree.Spec{Name: name, Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy()}}
+	return &Builder{spec: Spec{Name: name, Strategy: OneForOne, RestartPolicy: DefaultRestartPolicy()}}
 }
 
 // WithStrategy sets which siblings restart together with a failed child.
-func (b *Builder) WithStrategy(s tree.Strategy) *Builder {
+func (b *Builder) WithStrategy(s Strategy) *Builder {
 	b.spec.Strategy = s
 	return b
 }
 
 // WithRestartPolicy sets the restart limit and the back-off. MaxSeconds is a time.Duration, such as 60 *
 // time.Second; Build refuses less than 1 ms.
-func (b *Builder) WithRestartPolicy(p tree.RestartPolicy) *Builder {
+func (b *Builder) WithRestartPolicy(p RestartPolicy) *Builder {
 	b.spec.RestartPolicy = p
 	return b
 }
@@ -149,7 +142,7 @@ func (b *Builder) WithRetryAfter(d time.Duration) *Builder {
 // children are stopped. Handle.Wait of the outermost supervisor returns nil then. A nested
 // supervisor has ended normally: it is finished if it is transient or temporary, and restarts if
 // it is permanent, which is the default.
-func (b *Builder) WithAutoShutdown(a tree.AutoShutdown) *Builder {
+func (b *Builder) WithAutoShutdown(a AutoShutdown) *Builder {
 	b.spec.AutoShutdown = a
 	return b
 }
@@ -209,10 +202,10 @@ func (b *Builder) allowsRestarts() bool {
 
 // Supervisor is a tree of components, checked and ready to start.
 type Supervisor struct {
-	// spec leaves out the children that share the spec of the previous child (local_spec.go). fullSpec
+	// spec leaves out the children that share the spec of the previous child (shared_specs.go). fullSpec
 	// returns the spec with all children, and is nil if spec is complete.
-	spec     tree.Spec
-	fullSpec func() tree.Spec
+	spec     Spec
+	fullSpec func() Spec
 	children []addedChild
 	// workers are all workers of the tree in start order, including those of nested supervisors
 	// and each replica.
@@ -238,7 +231,7 @@ func (s *Supervisor) addChild(c Child) error {
 	path := func() string { return s.spec.Name + "/" + c.ID } // a function, since only errors need the path
 	spec := tree.ChildSpec{ID: c.ID, RestartType: c.RestartType, MaxRestarts: c.MaxRestarts, OnExhausted: c.OnExhausted, Replicas: c.Replicas, Significant: c.Significant}
 	if spec.RestartType == "" {
-		spec.RestartType = tree.Permanent
+		spec.RestartType = Permanent
 	}
 	nested, isSupervisor := c.Component.(*Supervisor)
 	switch {
@@ -256,13 +249,13 @@ func (s *Supervisor) addChild(c Child) error {
 		return fmt.Errorf("cannot use %s: a supervisor cannot have a Check; give it to one of its children", path())
 	case c.AutoRemove && (isSupervisor || c.Replicas != 0):
 		return fmt.Errorf("cannot use %s: AutoRemove is only for a single component, not for a supervisor or replicas", path())
-	case c.AutoRemove && c.RestartType != tree.Temporary:
+	case c.AutoRemove && c.RestartType != Temporary:
 		return fmt.Errorf("cannot use %s: a child with AutoRemove is never restarted; set its RestartType to Temporary", path())
 	case c.Replicas < 0 || c.Replicas > tree.MaxChildren:
 		return fmt.Errorf("cannot use %s: replicas must be 0 to %d", path(), tree.MaxChildren)
 	case isSupervisor:
 		if nested.spec.RetryAfter > 0 && spec.OnExhausted == nil {
-			spec.OnExhausted = &tree.Exhausted{RetryAfter: nested.spec.RetryAfter}
+			spec.OnExhausted = &Exhausted{RetryAfter: nested.spec.RetryAfter}
 		}
 		spec.Supervisor = &tree.SupervisorSpec{
 			Strategy: nested.spec.Strategy, RestartPolicy: nested.spec.RestartPolicy, AutoShutdown: nested.spec.AutoShutdown,
@@ -279,7 +272,7 @@ func (s *Supervisor) addChild(c Child) error {
 		spec.Program = core.LocalProgram
 		for range max(1, c.Replicas) {
 			s.workers = append(s.workers, workerSettings{
-				Component: c.Component, check: c.Check, grace: cmp.Or(c.Grace, tree.DefaultGrace), heartbeat: c.Heartbeat,
+				Component: c.Component, check: c.Check, grace: cmp.Or(c.Grace, DefaultGrace), heartbeat: c.Heartbeat,
 				ready: c.Ready, isReplica: c.Replicas > 0, autoRemove: c.AutoRemove,
 			})
 		}
@@ -292,7 +285,7 @@ func (s *Supervisor) addChild(c Child) error {
 func (s *Supervisor) Name() string { return s.spec.Name }
 
 // Spec returns the spec of the tree as it was built. Do not change it.
-func (s *Supervisor) Spec() tree.Spec {
+func (s *Supervisor) Spec() Spec {
 	if s.fullSpec == nil {
 		return s.spec
 	}
@@ -304,7 +297,7 @@ func (s *Supervisor) Spec() tree.Spec {
 // Start returns ErrRefused.
 func (s *Supervisor) Start(ctx context.Context) (*Handle, error) {
 	if !s.running.CompareAndSwap(false, true) {
-		return nil, fmt.Errorf("%w: cannot start %s: it runs already", tree.ErrRefused, s.Name())
+		return nil, fmt.Errorf("%w: cannot start %s: it runs already", ErrRefused, s.Name())
 	}
 	h := newEventLoop(ctx, s).handle
 	h.loopDone.Go(h.loop.run)

@@ -47,8 +47,8 @@ type eventLoop struct {
 	timeoutErr   error
 	retry        *time.Timer // for the time when a tree that gave up starts again
 
-	decide      func(tree.Input, tree.Stamp) ([]tree.Decision, error) // Step of the tree
-	event       core.LocalEvent                                       // the event that is being handled
+	decide      func(Input, Stamp) ([]Decision, error) // Step of the tree
+	event       core.LocalEvent                        // the event that is being handled
 	index       uint64
 	began       time.Time
 	messageTime time.Duration // when the current message was received
@@ -70,7 +70,7 @@ func newEventLoop(ctx context.Context, s *Supervisor) *eventLoop {
 	l := &eventLoop{
 		name: s.spec.Name, tree: tree, sup: s,
 		box:  mailbox{items: make([]mail, 0, len(s.workers)), wake: make(chan struct{}, 1)},
-		sent: make(chan struct{}, SendLimit), done: make(chan struct{}),
+		sent: make(chan struct{}, sendLimit), done: make(chan struct{}),
 		ctx: ctx, base: context.WithoutCancel(ctx),
 		decide: tree.Step, began: time.Now(), pid: os.Getpid(), logger: newAsyncLogger(s.logger), timedOut: make(chan struct{}),
 	}
@@ -136,7 +136,7 @@ const stoppedByContext = "its context, which has ended"
 func (l *eventLoop) run() {
 	defer context.AfterFunc(l.ctx, func() { l.enqueueCall(func() {}) })() // handleMessages checks the context
 	l.warnAboutSettings()
-	l.mustStep(tree.Start{Path: l.name})
+	l.mustStep(Start{Path: l.name})
 	l.stopIfContextDone() // the context may have ended before anything has started
 	for l.carryOutOrders(); !l.closing || l.alive > 0; {
 		<-l.box.wake
@@ -227,24 +227,24 @@ func (l *eventLoop) handleMessages() {
 	}
 	few := len(l.inbox) < cap(l.inbox)/8
 	clear(l.inbox)
-	if few && cap(l.inbox) > SendLimit { // a burst of restarts is over, so free the large buffer
+	if few && cap(l.inbox) > sendLimit { // a burst of restarts is over, so free the large buffer
 		l.inbox = nil
 	}
 }
 
 // stepTree gives the tree an input, and logs the decisions.
-func (l *eventLoop) stepTree(in tree.Input) ([]tree.Decision, error) {
+func (l *eventLoop) stepTree(in Input) ([]Decision, error) {
 	l.index++
-	at := tree.Stamp{Index: l.index, Time: l.messageTime}
+	at := Stamp{Index: l.index, Time: l.messageTime}
 	ds, err := l.decide(in, at)
 	l.saveStopCause(at.Epoch())
 	for i := range ds {
 		l.log.logDecision(&ds[i])
 		switch {
 		case ds[i].Path != l.name:
-		case ds[i].Verdict == tree.VerdictFail:
+		case ds[i].Verdict == VerdictFail:
 			l.onTreeFailed(ds[i])
-		case ds[i].Verdict == tree.VerdictFinish:
+		case ds[i].Verdict == VerdictFinish:
 			l.onTreeFinished()
 		}
 	}
@@ -252,7 +252,7 @@ func (l *eventLoop) stepTree(in tree.Input) ([]tree.Decision, error) {
 }
 
 // mustStep is like stepTree, for inputs that the tree cannot refuse. It panics on an error.
-func (l *eventLoop) mustStep(in tree.Input) {
+func (l *eventLoop) mustStep(in Input) {
 	l.setVerbosity(false)
 	ds, err := l.stepTree(in)
 	if err != nil {
@@ -263,16 +263,16 @@ func (l *eventLoop) mustStep(in tree.Input) {
 
 // stepTreeWithChildEvent gives the tree an event about a life. err is what the component returned, for the log. An
 // event that comes too late to matter is ignored.
-func (l *eventLoop) stepTreeWithChildEvent(c *localChild, e tree.Epoch, ev tree.ChildEvent, err error) {
+func (l *eventLoop) stepTreeWithChildEvent(c *localChild, e Epoch, ev ChildEvent, err error) {
 	ev.Path, ev.Epoch = c.node.Path(), e
 	l.log.logEvent(ev, err)
-	failure := ev.Type != tree.EventStarted && c.node.Phase() != tree.PhaseStopping
+	failure := ev.Type != EventStarted && c.node.Phase() != PhaseStopping
 	l.setVerbosity(failure)
 	told := ev
 	told.Ordered = true // so the tree need not allow for restarts that a node made on its own
 	l.event = core.LocalEvent{ChildEvent: told, Child: c.node}
 	ds, wrong := l.stepTree(&l.event)
-	if wrong != nil && !errors.Is(wrong, tree.ErrStale) {
+	if wrong != nil && !errors.Is(wrong, ErrStale) {
 		panic(fmt.Sprintf("supervisor: %+v: %v", ev, wrong))
 	}
 	if failure {
@@ -284,7 +284,7 @@ func (l *eventLoop) stepTreeWithChildEvent(c *localChild, e tree.Epoch, ev tree.
 
 // onTreeFailed is called when the outermost supervisor gives up. The tree stops all children. Then the
 // supervisor ends, unless the tree is to start again.
-func (l *eventLoop) onTreeFailed(d tree.Decision) {
+func (l *eventLoop) onTreeFailed(d Decision) {
 	if l.sup.spec.RetryAfter == 0 && !l.closing {
 		l.exhaustedErr = l.exhaustedError(&d)
 		l.beginShutdown()
@@ -305,7 +305,7 @@ func (l *eventLoop) scheduleRetry() {
 	switch at, again := l.tree.RetryAt(); {
 	case !again || l.closing:
 	case at <= l.messageTime:
-		l.mustStep(tree.Start{Path: l.name, By: tree.RetryBy})
+		l.mustStep(Start{Path: l.name, By: tree.RetryBy})
 	default:
 		l.retry = time.AfterFunc(l.timeUntil(at), func() { l.enqueueCall(func() {}) }) // handleMessages then calls scheduleRetry
 	}
@@ -341,7 +341,7 @@ func (l *eventLoop) carryOutOrders() {
 // goroutine of an earlier life is left. A life that must stop before it has started does not start.
 func (l *eventLoop) startIfOrdered(c *localChild) {
 	due := c.node
-	if due.Action() != tree.Run || due.Phase() == tree.PhaseStopping || due.Epoch() == c.lastStarted || c.life != nil {
+	if due.Action() != tree.Run || due.Phase() == PhaseStopping || due.Epoch() == c.lastStarted || c.life != nil {
 		return
 	}
 	c.stopTimer()
@@ -384,7 +384,7 @@ func (f *localLife) isCurrent() bool { return f.child.life == f && !f.endReporte
 // onStarted is called when the component runs, or reports that it is ready.
 func (l *eventLoop) onStarted(f *localLife) {
 	if f.isCurrent() {
-		l.stepTreeWithChildEvent(f.child, f.epoch, tree.ChildEvent{Type: tree.EventStarted, PID: l.pid}, nil)
+		l.stepTreeWithChildEvent(f.child, f.epoch, ChildEvent{Type: EventStarted, PID: l.pid}, nil)
 		l.startCheck(f)
 	}
 }
@@ -407,7 +407,7 @@ func (l *eventLoop) onReturned(f *localLife) {
 		for n := c.node; n.IsRetired(); n = n.Parent() {
 			l.removals.recheck(n)
 		}
-		l.log.logEvent(tree.ChildEvent{Path: c.node.Path(), Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, f.result.Err)
+		l.log.logEvent(ChildEvent{Path: c.node.Path(), Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, f.result.Err)
 		l.logger.logLine(slog.LevelInfo, c.node.Path()+" has finally returned", "child", c.node.Path())
 		l.startIfOrdered(c)
 		return
@@ -429,16 +429,16 @@ func (l *eventLoop) stepTreeWithResult(f *localLife) {
 }
 
 // handleReportedEvent handles an event from Handle.Send.
-func (l *eventLoop) handleReportedEvent(c *localChild, ev tree.ChildEvent) {
+func (l *eventLoop) handleReportedEvent(c *localChild, ev ChildEvent) {
 	f := c.life
 	if f == nil || !f.isCurrent() || ev.Epoch != 0 && ev.Epoch != f.epoch {
-		l.log.logEvent(ev, tree.ErrStale)
+		l.log.logEvent(ev, ErrStale)
 		return
 	}
 	switch ev.Type {
 	case EventHeartbeat:
 		f.lastBeat.Store(int64(l.now()))
-	case tree.EventStarted:
+	case EventStarted:
 		l.onStarted(f)
 	default:
 		l.cancelLife(f, &ev, errors.New(core.DescribeEnd(ev)))

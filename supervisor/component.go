@@ -7,7 +7,6 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
 
@@ -78,7 +77,7 @@ type End struct {
 	// Detail is the text of Err, and Word is the exit request in Err, if any. Both were computed in the
 	// component's goroutine, so they are safe to use.
 	Detail string
-	Word   tree.Verdict
+	Word   Verdict
 }
 
 // Attend runs a component in the calling goroutine. However the component ends, Attend finally calls
@@ -150,12 +149,12 @@ const maxDetail = 1024
 
 // Event converts the end to an event: a nil error is a normal exit, a panic or runtime.Goexit is a
 // crash, and any other error is an abnormal exit. The caller sets the path and the epoch.
-func (e End) Event() tree.ChildEvent {
+func (e End) Event() ChildEvent {
 	if e.Err == nil {
-		return tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitNormal, Detail: e.Detail}
+		return ChildEvent{Type: EventExited, Reason: ExitNormal, Detail: e.Detail}
 	}
 	if _, panicked := e.Err.(*PanicError); panicked || e.Err == errGoexit {
-		return tree.ChildEvent{Type: tree.EventCrashed, Detail: e.Detail}
+		return ChildEvent{Type: EventCrashed, Detail: e.Detail}
 	}
-	return tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitError, Code: 1, Detail: e.Detail, Word: e.Word}
+	return ChildEvent{Type: EventExited, Reason: ExitError, Code: 1, Detail: e.Detail, Word: e.Word}
 }

@@ -43,7 +43,7 @@ func GraceLeft(ctx context.Context) time.Duration {
 		if limit, isFunction := ctx.Value(grace.Key{}).(grace.Limit); isFunction {
 			return limit.Left()
 		}
-		return tree.DefaultGrace
+		return DefaultGrace
 	}
 	if ends := time.Duration(f.graceEnd.Load()); ends > 0 {
 		return max(0, ends-f.loop.now())
@@ -72,7 +72,7 @@ func (l *eventLoop) stopSupervisor(by string, err error) {
 	}
 	l.beginShutdown()
 	l.origin = inputOrigin{why: "asked by " + by, err: err}
-	l.mustStep(tree.Stop{Path: l.name, By: by})
+	l.mustStep(Stop{Path: l.name, By: by})
 }
 
 // beginShutdown marks the supervisor as ending, and starts the stop timeout. From now on no child
@@ -136,7 +136,7 @@ func (l *eventLoop) stopIfOrdered(c *localChild) {
 	case over.Epoch() != c.lastStarted:
 		c.stopTimer()
 		c.lastStarted = over.Epoch()
-		l.stepTreeWithChildEvent(c, over.Epoch(), tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
+		l.stepTreeWithChildEvent(c, over.Epoch(), ChildEvent{Type: EventExited, Reason: ExitKilled, Detail: "it had not begun", Ordered: true}, nil)
 	case c.life != nil:
 		l.cancelAsOrdered(c.life)
 	}
@@ -152,7 +152,7 @@ func (l *eventLoop) cancelAsOrdered(f *localLife) {
 
 // cancelLife cancels the context of a life, and starts its grace period. If end is not nil, it is
 // reported instead of the component's own result.
-func (l *eventLoop) cancelLife(f *localLife, end *tree.ChildEvent, cause error) {
+func (l *eventLoop) cancelLife(f *localLife, end *ChildEvent, cause error) {
 	if f.cancelled {
 		return
 	}
@@ -183,12 +183,12 @@ func (l *eventLoop) checkHeartbeat(f *localLife) {
 		return
 	}
 	detail := fmt.Sprintf("no heartbeat for %v", idle)
-	l.cancelLife(f, &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitTimeout, Detail: detail}, errors.New(detail))
+	l.cancelLife(f, &ChildEvent{Type: EventExited, Reason: ExitTimeout, Detail: detail}, errors.New(detail))
 }
 
 // onGraceOver handles a component that did not return within its grace period. The tree continues as if
 // the component had ended, as after a SIGKILL. But a goroutine cannot be killed, so the child's next
-// life waits for it, and so do the children that start after that life (local_stuck.go).
+// life waits for it, and so do the children that start after that life (stuck.go).
 func (l *eventLoop) onGraceOver(f *localLife) {
 	if !f.isCurrent() {
 		return
@@ -204,7 +204,7 @@ func (l *eventLoop) onGraceOver(f *localLife) {
 		subject, who = "its check", "the check of "+who
 	}
 	detail := fmt.Sprintf("%s did not return within its grace of %v", subject, took)
-	l.log.logEvent(tree.ChildEvent{Path: f.child.node.Path(), Epoch: f.epoch, Type: EventStuck,
+	l.log.logEvent(ChildEvent{Path: f.child.node.Path(), Epoch: f.epoch, Type: EventStuck,
 		Detail: detail + "; its restart, and the children that start after it, wait until it returns"}, nil)
 	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s was told to stop and has not returned after %s: waiting for it",
 		who, formatDuration(took)), "child", f.child.node.Path())
@@ -214,7 +214,7 @@ func (l *eventLoop) onGraceOver(f *localLife) {
 	}
 	end := f.forcedEnd
 	if end == nil {
-		end = &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: detail, Ordered: f.ordered}
+		end = &ChildEvent{Type: EventExited, Reason: ExitKilled, Detail: detail, Ordered: f.ordered}
 	}
 	l.origin = inputOrigin{path: f.child.node.Path(), why: end.Detail, err: f.cause}
 	l.stepTreeWithChildEvent(f.child, f.epoch, *end, nil)

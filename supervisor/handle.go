@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/selfware/selfware/tree"
 )
 
-// SendLimit is the number of events from Handle.Send that can be queued. When the queue is full, Send
+// sendLimit is the number of events from Handle.Send that can be queued. When the queue is full, Send
 // blocks.
-const SendLimit = 100
+const sendLimit = 100
 
 // Handle is a running supervisor. All its methods can be called from any goroutine. But
 // components must not call Wait and Stop, which wait for the components.
@@ -28,22 +26,22 @@ func (h *Handle) Name() string { return h.loop.name }
 
 // Send reports an event about a child: EventStarted, or an event made by Crashed, Exited or Heartbeat. A
 // child that is reported to have ended is stopped. Once its component has returned, it counts as ended
-// for the reported reason.
+// for the reported reason. Send blocks while 100 events are queued.
 //
 // The path may omit the name of the supervisor. Epoch 0 means the current life; an event about any other
 // life changes nothing. PID, Restarts and Ages are ignored, since only nodes of a cluster set them.
 //
 // Send returns ErrUnknown if there is no such child, ErrRefused for other types of event, and ErrStopped
 // if the supervisor has ended.
-func (h *Handle) Send(ev tree.ChildEvent) error {
+func (h *Handle) Send(ev ChildEvent) error {
 	switch ev.Type {
-	case tree.EventCrashed, tree.EventExited, EventHeartbeat, tree.EventStarted:
+	case EventCrashed, EventExited, EventHeartbeat, EventStarted:
 	default:
-		return fmt.Errorf("%w: cannot send event type %q", tree.ErrRefused, ev.Type)
+		return fmt.Errorf("%w: cannot send event type %q", ErrRefused, ev.Type)
 	}
 	c := h.loop.findWorker(ev.Path)
 	if c == nil {
-		return fmt.Errorf("%w: %s has no component %q", tree.ErrUnknown, h.Name(), ev.Path)
+		return fmt.Errorf("%w: %s has no component %q", ErrUnknown, h.Name(), ev.Path)
 	}
 	ev.Path = c.node.Path()
 	ev.PID, ev.Restarts, ev.Ages = 0, 0, nil
@@ -68,10 +66,10 @@ func (h *Handle) Send(ev tree.ChildEvent) error {
 //
 // Do returns ErrRefused for any other input, and for a command that is not possible now. It returns
 // ErrStopped if the supervisor has ended or is about to end.
-func (h *Handle) Do(in tree.Input) (ds []tree.Decision, err error) {
+func (h *Handle) Do(in Input) (ds []Decision, err error) {
 	command, by := h.loop.normalizeCommand(in)
 	if command == nil {
-		return nil, fmt.Errorf("%w: cannot do %T in a process", tree.ErrRefused, in)
+		return nil, fmt.Errorf("%w: cannot do %T in a process", ErrRefused, in)
 	}
 	err = ErrStopped
 	h.runInLoop(func() {
@@ -90,25 +88,25 @@ func (h *Handle) Do(in tree.Input) (ds []tree.Decision, err error) {
 
 // normalizeCommand fills in the full path and the default author of an operator's command, and returns
 // the command and its author. It returns nil for any other input.
-func (l *eventLoop) normalizeCommand(in tree.Input) (tree.Input, string) {
+func (l *eventLoop) normalizeCommand(in Input) (Input, string) {
 	complete := func(path, by string) (string, string) { return l.fullPath(path), cmp.Or(by, "the program") }
 	switch in := in.(type) {
-	case tree.Start:
+	case Start:
 		in.Path, in.By = complete(in.Path, in.By)
 		return in, in.By
-	case tree.Stop:
+	case Stop:
 		in.Path, in.By = complete(in.Path, in.By)
 		return in, in.By
-	case tree.Restart:
+	case Restart:
 		in.Path, in.By = complete(in.Path, in.By)
 		return in, in.By
-	case tree.Pause:
+	case Pause:
 		in.Path, in.By = complete(in.Path, in.By)
 		return in, in.By
-	case tree.Resume:
+	case Resume:
 		in.Path, in.By = complete(in.Path, in.By)
 		return in, in.By
-	case tree.Reset:
+	case Reset:
 		in.Path, in.By = complete(in.Path, in.By)
 		return in, in.By
 	}
@@ -117,20 +115,20 @@ func (l *eventLoop) normalizeCommand(in tree.Input) (tree.Input, string) {
 
 // Children returns the status of every child, including supervisors, in start order. If a child
 // cannot start because a component is stuck, its Reason names that component.
-func (h *Handle) Children() (all []tree.Status) {
+func (h *Handle) Children() (all []Status) {
 	h.readInLoop(func() { all = h.loop.childStatuses() })
 	return all
 }
 
 // Child returns the status of one child; false if there is none at this path.
-func (h *Handle) Child(path string) (s tree.Status, ok bool) {
+func (h *Handle) Child(path string) (s Status, ok bool) {
 	h.readInLoop(func() { s, ok = h.loop.childStatus(h.loop.fullPath(path)) })
 	return s, ok
 }
 
-// Why returns the decisions that led to a child's current state, oldest first, at most HistoryLimit. If
+// Why returns the decisions that led to a child's current state, oldest first, at most 32. If
 // the child waits for a stuck component, an extra decision at the end names that component.
-func (h *Handle) Why(path string) (ds []tree.Decision) {
+func (h *Handle) Why(path string) (ds []Decision) {
 	h.readInLoop(func() { ds = h.loop.childHistory(h.loop.fullPath(path)) })
 	return ds
 }

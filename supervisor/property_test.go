@@ -337,7 +337,7 @@ func (w *witness) checkEdits(in tree.Input, before []tree.Status) {
 // levels compares all the tree's orders with those before.
 func (w *witness) levels(now time.Duration) {
 	run := make(map[tree.Ref]bool)
-	for _, o := range w.l.tree.Orders(LocalNode) {
+	for _, o := range w.l.tree.Orders(core.LocalNode) {
 		if s, _ := w.l.tree.Child(o.Path); o.Action != tree.Run || s.Phase == tree.PhaseStopping {
 			continue
 		}

@@ -44,7 +44,7 @@ func (s *Supervisor) addChildren(children []addedChild) error {
 	s.children, s.spec.Children = children, []tree.ChildSpec{}
 	for i, a := range children {
 		if s.sharesPreviousSpec(i) && describeNilComponent(a.Component) == "" {
-			s.workers = append(s.workers, workerSettings{Component: a.Component, grace: tree.DefaultGrace})
+			s.workers = append(s.workers, workerSettings{Component: a.Component, grace: DefaultGrace})
 			continue
 		}
 		c := a.toChild()
@@ -73,7 +73,7 @@ func (s *Supervisor) childSpecs(specs []tree.ChildSpec) iter.Seq2[string, *tree.
 	}
 }
 
-func (s *Supervisor) buildFullSpec() tree.Spec {
+func (s *Supervisor) buildFullSpec() Spec {
 	whole := s.spec
 	whole.Children = make([]tree.ChildSpec, 0, len(s.children))
 	for id, c := range s.childSpecs(s.spec.Children) {

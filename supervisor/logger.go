@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/supervisor/core"
-	"github.com/selfware/selfware/tree"
 )
 
 // WithLogger sets the logger of the supervisor. Without it, or with nil, the supervisor uses
@@ -18,15 +17,15 @@ import (
 // have the intended effect (warn). At level debug it also logs each normal start and stop. To log
 // nothing, pass slog.New(slog.DiscardHandler).
 //
-// The handler runs in a separate goroutine, so a slow handler delays nothing. Once LineLimit lines are
+// The handler runs in a separate goroutine, so a slow handler delays nothing. Once 1,000 lines are
 // queued, further lines are dropped and counted. Only the logger of the outermost supervisor is used.
 func (b *Builder) WithLogger(l *slog.Logger) *Builder {
 	b.logger = l
 	return b
 }
 
-// LineLimit is how many lines may wait for the logger of a supervisor.
-const LineLimit = 1000
+// lineLimit is how many lines may wait for the logger of a supervisor.
+const lineLimit = 1000
 
 // asyncLogger writes lines to a slog.Logger without ever blocking the caller.
 type asyncLogger struct {
@@ -72,7 +71,7 @@ func (s *asyncLogger) logLine(level slog.Level, line string, args ...any) {
 	}
 	r := slog.NewRecord(time.Now(), level, line, 0)
 	r.Add(args...)
-	if s.out.put(r, LineLimit) {
+	if s.out.put(r, lineLimit) {
 		s.dropped = 0
 	} else {
 		s.dropped++
@@ -84,16 +83,16 @@ func (s *asyncLogger) close() { s.out.flush(flushTimeout) }
 
 // logUnexpectedEnd logs the end of a component that was not ordered to stop, and the decisions that
 // follow from it.
-func (l *eventLoop) logUnexpectedEnd(ev *tree.ChildEvent, err error, ds []tree.Decision) {
+func (l *eventLoop) logUnexpectedEnd(ev *ChildEvent, err error, ds []Decision) {
 	if !l.logger.isEnabled(slog.LevelWarn) {
 		return
 	}
 	how := "failed: " + ev.Detail
 	args := []any{"child", ev.Path}
 	switch panicked, ok := err.(*PanicError); {
-	case ev.Type == tree.EventExited && ev.Reason == tree.ExitNormal:
+	case ev.Type == EventExited && ev.Reason == ExitNormal:
 		how = "ended: " + ev.Detail
-	case ok && ev.Type == tree.EventCrashed && strings.HasPrefix(ev.Detail, panicPrefix):
+	case ok && ev.Type == EventCrashed && strings.HasPrefix(ev.Detail, panicPrefix):
 		how = "panicked: " + strings.TrimPrefix(ev.Detail, panicPrefix)
 		args = append(args, "at", panicked.Place(), "stack", string(panicked.Stack))
 	}
@@ -101,13 +100,13 @@ func (l *eventLoop) logUnexpectedEnd(ev *tree.ChildEvent, err error, ds []tree.D
 		d := ds[i].InWords()
 		switch level, then := l.describeConsequence(&d); {
 		case d.Path == ev.Path:
-			if level == slog.LevelWarn && how[0] == 'e' && d.Verdict != tree.VerdictRestart {
+			if level == slog.LevelWarn && how[0] == 'e' && d.Verdict != VerdictRestart {
 				level = slog.LevelDebug // it has finished normally
 			}
 			l.logger.logLine(level, ev.Path+" "+how+"; "+then, args...)
 		case level == slog.LevelDebug:
 			l.logger.logLine(level, then, "child", d.Path)
-		case d.Cause.Kind == tree.CauseShutdown:
+		case d.Cause.Kind == CauseShutdown:
 			l.logger.logLine(level, d.Path+" has ended; "+then, "child", d.Path)
 		default:
 			l.logger.logLine(level, d.Path+" gave up; "+then, "child", d.Path)
@@ -121,7 +120,7 @@ func (l *eventLoop) logPanic(path, line string, p *PanicError) {
 }
 
 // logNormalDecisions logs, at level debug, decisions that do not follow from a failure.
-func (l *eventLoop) logNormalDecisions(ds []tree.Decision) {
+func (l *eventLoop) logNormalDecisions(ds []Decision) {
 	if len(ds) == 0 || !l.logger.isEnabled(slog.LevelDebug) {
 		return
 	}
@@ -133,11 +132,11 @@ func (l *eventLoop) logNormalDecisions(ds []tree.Decision) {
 
 // formatDecision returns the sentence of a decision. For starts and stops it omits the node and the pid,
 // which never vary in one process.
-func formatDecision(d *tree.Decision) string {
+func formatDecision(d *Decision) string {
 	switch d.Verdict {
-	case tree.VerdictUp:
+	case VerdictUp:
 		return d.Path + " is up"
-	case tree.VerdictStopped:
+	case VerdictStopped:
 		return d.Path + " has stopped"
 	}
 	return d.Sentence
@@ -145,11 +144,11 @@ func formatDecision(d *tree.Decision) string {
 
 // describeConsequence returns the log level for a decision, and says what the decision means for its
 // child.
-func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
+func (l *eventLoop) describeConsequence(d *Decision) (slog.Level, string) {
 	n := l.tree.Lookup(d.Path)
 	switch d.Verdict {
-	case tree.VerdictRestart:
-		if d.Cause.Kind == tree.CauseGroup || d.Cause.Path != d.Path && n.IsWorker() {
+	case VerdictRestart:
+		if d.Cause.Kind == CauseGroup || d.Cause.Path != d.Path && n.IsWorker() {
 			break // it restarts because of another child, whose failure is logged
 		}
 		if d.After == d.Before && d.Before.Max == 0 {
@@ -163,14 +162,14 @@ func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
 			when = "restart in " + formatDuration(d.Delay)
 		}
 		return slog.LevelWarn, fmt.Sprintf("%s%s (%d of %d in %s)", when, describeRestartGroup(n), d.After.Used, d.After.Max, formatDuration(d.After.Period))
-	case tree.VerdictEscalate:
-		if d.Cause.Kind == tree.CauseFatal {
+	case VerdictEscalate:
+		if d.Cause.Kind == CauseFatal {
 			return slog.LevelError, n.Parent().Path() + " gives up"
 		}
 		return slog.LevelError, fmt.Sprintf("%s, so %s gives up", describeLimitReached(d.Before), n.Parent().Path())
-	case tree.VerdictFail:
+	case VerdictFail:
 		switch {
-		case n.Parent() != nil && n.Spec().RestartType == tree.Temporary:
+		case n.Parent() != nil && n.Spec().RestartType == Temporary:
 			return slog.LevelWarn, "it is not restarted, since it is temporary"
 		case n.Parent() != nil:
 			return slog.LevelError, "it is not restarted"
@@ -178,11 +177,11 @@ func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
 			return slog.LevelError, "all its children stop, and start again in " + formatDuration(l.sup.spec.RetryAfter)
 		}
 		return slog.LevelError, "all its children stop"
-	case tree.VerdictFinish:
+	case VerdictFinish:
 		return slog.LevelDebug, "it has finished"
-	case tree.VerdictShutdown:
+	case VerdictShutdown:
 		return slog.LevelWarn, fmt.Sprintf("%s ends with it", n.Parent().Path())
-	case tree.VerdictWait:
+	case VerdictWait:
 		return slog.LevelWarn, "it is paused, and restarts when it is resumed"
 	}
 	return slog.LevelDebug, formatDecision(d)
@@ -191,16 +190,16 @@ func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
 // describeRestartGroup says which siblings restart together with n.
 func describeRestartGroup(n *core.Child) string {
 	switch s := n.Parent(); {
-	case s.Strategy() == tree.OneForAll && n.HasSiblings():
+	case s.Strategy() == OneForAll && n.HasSiblings():
 		return " with all its siblings"
-	case s.Strategy() == tree.RestForOne && n != s.LastChild():
+	case s.Strategy() == RestForOne && n != s.LastChild():
 		return " with the siblings after it"
 	}
 	return ""
 }
 
 // describeLimitReached says that a restart limit is reached.
-func describeLimitReached(b tree.Budget) string {
+func describeLimitReached(b Budget) string {
 	switch b.Max {
 	case 0:
 		return "it may not restart"
