@@ -93,6 +93,8 @@ type rebalancer struct {
 	// in is built when the first move is planned. expected has the requests that get their room before any further move.
 	in       *placement.Input
 	expected []tree.Request
+	// movingTo has the node to which a worker is moving, by path. Only newRebalancerForAll fills it.
+	movingTo map[string]string
 }
 
 func newRebalancer(v fsm.View, now time.Duration) *rebalancer {
@@ -135,7 +137,11 @@ func (p *rebalancer) unevenSets(name string) (sets []instanceSet) {
 		set, most := instanceSet{t: t, path: c.Path(), onNode: make(map[string]int)}, 0
 		for i := range c.Len() {
 			instance := c.Child(i)
-			if !instance.Wanted() || instance.Named() && !isWorkerCalm(t, instance) { // a named instance holds up no other
+			if !instance.Wanted() {
+				continue
+			}
+			if instance.Named() && !isWorkerCalm(t, instance) { // it holds up no other, but counts on the node where it will run
+				set.onNode[cmp.Or(p.movingTo[instance.Path()], instance.Node())]++
 				continue
 			}
 			if !mayMoveForBalance(instance) || instance.Exclusive() && !p.withDowntime {

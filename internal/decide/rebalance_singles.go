@@ -40,6 +40,10 @@ func newRebalancerForAll(v fsm.View) *rebalancer {
 		nodes = append(nodes, n.ID)
 	}
 	p.prepareInput(nodes) // the single workers of an earlier command may still be stopping
+	p.movingTo = make(map[string]string)
+	for _, r := range p.expected {
+		p.movingTo[r.Path] = r.Only
+	}
 	return p
 }
 

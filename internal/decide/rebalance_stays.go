@@ -1,8 +1,6 @@
 package decide
 
 import (
-	"slices"
-
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -39,12 +37,14 @@ func ListStays(v fsm.View, path string, moves []Rebalance) (stays []Stay) {
 		for _, c := range listMovableSingles(t, t.Root(), t.Spec().Strategy) {
 			singles[c.Path()] = true
 		}
+		isUnsteady := findUnsteadyChildren(t)
 		for c := range t.Inspect() {
 			isCrowded := c.Wanted() && after.onNode[v.Where()[c.Path()]] >= crowded
 			if !isCrowded || isMoving[c.Path()] || c.PerNode() || c.Spec().Job != nil || !isSelected(c.Path(), path) {
 				continue
 			}
-			if stay := (Stay{c.Pool(), explainStay(t, c, singles[c.Path()])}); !isListed[stay] {
+			stay := Stay{c.Pool(), explainStay(t, c, singles[c.Path()], isUnsteady[c.Path()] || !c.Named() && isUnsteady[c.Pool()])}
+			if !isListed[stay] {
 				stays, isListed[stay] = append(stays, stay), true
 			}
 		}
@@ -52,19 +52,34 @@ func ListStays(v fsm.View, path string, moves []Rebalance) (stays []Stay) {
 	return stays
 }
 
-// explainStay says why the worker c does not move. isSingle says that listMovableSingles has it.
-func explainStay(t *core.Tree, c core.Inspected, isSingle bool) string {
+// findUnsteadyChildren returns the paths of the workers that should run and are not calm, and of the children that have such instances.
+func findUnsteadyChildren(t *core.Tree) map[string]bool {
+	found := make(map[string]bool)
+	for c := range t.Inspect() {
+		if c.Wanted() && !isWorkerCalm(t, c) {
+			found[c.Path()], found[c.Pool()] = true, true
+		}
+	}
+	return found
+}
+
+// explainStay says why the worker c does not move. isSingle says that listMovableSingles has it. isUnsteady says that c is not
+// calm, or must wait for an instance that is not.
+func explainStay(t *core.Tree, c core.Inspected, isSingle, isUnsteady bool) string {
 	child, _ := t.Find(c.Pool())
-	isUnsteady := func(worker core.Inspected) bool { return worker.Wanted() && !isWorkerCalm(t, worker) }
+	subject := "it"
+	if child.Len() > 1 {
+		subject = "an instance"
+	}
 	switch pin := describePin(c.Spec()); {
 	case pin != "":
 		return pin
 	case c.Paused() != nil:
-		return "it is paused"
+		return subject + " is paused"
 	case len(t.WaitsFor()) > 0:
 		return "it could not start again, because its tree waits for another tree"
-	case isUnsteady(c), !c.Named() && slices.ContainsFunc(slices.Collect(child.All()), isUnsteady):
-		return "it is not ready, or is being updated, restarted or moved"
+	case isUnsteady:
+		return subject + " is not ready, or is being updated, restarted or moved"
 	case child.Len() > 1:
 		return "no node that can take one of its instances has at least two fewer of them"
 	case isSingle:

@@ -35,6 +35,33 @@ func TestRebalanceAllSpreadsExclusiveAndNamedInstances(t *testing.T) {
 	}
 }
 
+// newCrowdedNamedPool returns a cluster with twelve named instances on n1, and the empty node n2.
+func newCrowdedNamedPool(t *testing.T) *testCluster {
+	c := newTestCluster(t, "n1")
+	c.applyFile("{name: shop, children: [{id: p, pool: {named: true, template: {run: x}}}]}")
+	c.Apply(fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: "shop/p", Add: strings.Fields("a b c d e f g h i j k l")}})
+	c.settle()
+	c.Node("n2", nil)
+	return c
+}
+
+func TestRepeatedRebalanceMovesNoFurtherNames(t *testing.T) {
+	c := newCrowdedNamedPool(t)
+	if first, second := c.rebalanceAll(""), c.rebalanceAll(""); len(first) != 6 || second != nil {
+		t.Errorf("%q move, and then %q", first, second)
+	}
+}
+
+func TestStayOfOneInstanceDoesNotDescribeItsPool(t *testing.T) {
+	c := newCrowdedNamedPool(t)
+	c.Apply(fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "pause", Path: "shop/p/a"}})
+	c.M.View(func(v fsm.View) {
+		if stays := ListStays(v, "", nil); !slices.Contains(stays, Stay{"shop/p", "an instance is paused"}) {
+			t.Errorf("got %q", stays)
+		}
+	})
+}
+
 func TestListStays(t *testing.T) {
 	c := newTestCluster(t)
 	c.Node("n1", map[string]string{"disk": "ssd"})
