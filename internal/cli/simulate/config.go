@@ -95,7 +95,7 @@ func (c Config) WorkersOf(spec tree.Spec) (paths []string) {
 	for _, name := range NodeNames(c.Nodes) {
 		on = append(on, tree.Member{ID: name, Name: name, Labels: c.Labels[name], Here: true})
 	}
-	for _, m := range listWorkers(&spec, on) {
+	for _, m := range listWorkers(&spec, tree.Shape{Members: on, Names: exampleNames(&spec, c.Nodes)}) {
 		paths = append(paths, m.path)
 	}
 	return paths

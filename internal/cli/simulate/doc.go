@@ -26,6 +26,8 @@
 //     replaced.
 //   - Trees that are only named in after or uses, and not part of the simulation, count as up
 //     all the time.
+//   - A named pool has the names example-1, example-2 and so on: one for each node, up to its max. In
+//     [Explain] it has one name.
 //   - The program of every job takes the same time, and succeeds unless a fault hits it.
 //   - Clients only connect: open connections and the limits of a relay are not simulated. A program
 //     listens as soon as it runs, and every node follows the routes of all ports.

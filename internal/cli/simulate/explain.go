@@ -67,8 +67,8 @@ type Step struct {
 // Explain returns the schedules of the workers at and below a path; of all workers if the path
 // is empty.
 func Explain(spec tree.Spec, path string) ([]Schedule, error) {
-	on := appendRequiredNodes(spec.Children, nil)
-	workers, err := workersBelow(spec, on, path)
+	shape := tree.Shape{Members: appendRequiredNodes(spec.Children, nil), Names: NamesToExplain(&spec, path)}
+	workers, err := workersBelow(spec, shape, path)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func Explain(spec tree.Spec, path string) ([]Schedule, error) {
 	}
 	all := make([]Schedule, len(workers))
 	for i, w := range workers {
-		if all[i], err = explainWorker(spec, on, w); err != nil {
+		if all[i], err = explainWorker(spec, shape, w); err != nil {
 			return nil, err
 		}
 	}
@@ -94,16 +94,13 @@ type worker struct {
 	above      []string
 }
 
-// listWorkers returns the workers that a tree has on the given nodes, in start order.
-func listWorkers(spec *tree.Spec, nodes []tree.Member) []worker {
+// listWorkers returns the workers that a tree has with the nodes and the names of a shape, in start order.
+func listWorkers(spec *tree.Spec, shape tree.Shape) []worker {
 	root := tree.SupervisorSpec{Strategy: spec.Strategy, RestartPolicy: spec.RestartPolicy, AutoShutdown: spec.AutoShutdown}
-	children := spec.Expand().Children
-	if spec.EachNode() {
-		if tree, err := core.NewTreeOn(*spec, nodes); err == nil { // otherwise it has too many children, and is refused when it is applied
-			children = tree.Shape().Children
-		}
+	if spec.SizeOn(len(shape.Members)) > tree.MaxChildren { // the tree is refused when it is applied
+		shape.Members = nil
 	}
-	return workersOfSupervisor(spec.Name, root, nil, children)
+	return workersOfSupervisor(spec.Name, root, nil, shape.Expand(*spec).Children)
 }
 
 // appendRequiredNodes adds nodes until each child with each_node has an instance. A single node is
@@ -152,8 +149,8 @@ func workersOfSupervisor(parent string, sup tree.SupervisorSpec, above []string,
 	return all
 }
 
-func workersBelow(spec tree.Spec, nodes []tree.Member, path string) ([]worker, error) {
-	all := listWorkers(&spec, nodes)
+func workersBelow(spec tree.Spec, shape tree.Shape, path string) ([]worker, error) {
+	all := listWorkers(&spec, shape)
 	var found []worker
 	for _, m := range all {
 		if path == "" || m.path == path || strings.HasPrefix(m.path, path+"/") {
@@ -181,9 +178,9 @@ func formatWorkerPaths(all []worker) string {
 	return strings.Join(names, ", ")
 }
 
-func explainWorker(spec tree.Spec, nodes []tree.Member, m worker) (Schedule, error) {
+func explainWorker(spec tree.Spec, shape tree.Shape, m worker) (Schedule, error) {
 	spec.After = nil // there is no other tree
-	t, err := core.NewTreeOn(spec, nodes)
+	t, err := core.NewTreeOn(spec, shape.Members)
 	if err != nil {
 		return Schedule{}, err
 	}
@@ -193,15 +190,18 @@ func explainWorker(spec tree.Spec, nodes []tree.Member, m worker) (Schedule, err
 		Shared: policy.Scope == tree.ScopeSupervisor, Backoff: policy.Backoff, MoveAfter: m.child.MoveAfter, Exits: m.child.Exits,
 		Significant: describeAutoShutdown(&spec, m), Job: m.child.Job != nil,
 	}
-	status, _ := t.Child(m.path)
-	s.Budget = status.Budget
 	l := &crashLoop{
 		tree: t, spec: spec, target: m, schedule: &s,
 		countedRestarts: make(map[string][]time.Duration), seenAt: make(map[string]time.Duration),
 	}
-	for _, w := range listWorkers(&spec, nodes) {
+	for _, w := range listWorkers(&spec, shape) {
 		l.workers = append(l.workers, w.path)
 	}
+	for _, pool := range slices.Sorted(maps.Keys(shape.Names)) {
+		l.stepTree(tree.ChangeNames{Path: pool, Add: shape.Names[pool]})
+	}
+	status, _ := t.Child(m.path)
+	s.Budget = status.Budget
 	l.stepTree(tree.Start{Path: spec.Name})
 	if s.Job {
 		l.stepTree(tree.RunJob{Path: m.path})
@@ -388,6 +388,8 @@ func (l *crashLoop) describeNoRestart(d tree.Decision) string {
 		return "no repeat follows"
 	case d.Path == l.target.path && l.schedule.RestartType == tree.Temporary:
 		return "temporary children are never restarted"
+	case d.Path == l.target.path && l.spec.Pool(l.target.parent) != nil && l.spec.Pool(l.target.parent).Named:
+		return "it stays down, and the other instances keep running"
 	case d.Path == l.target.path:
 		return "it stays down (on_exhausted: give_up)"
 	}

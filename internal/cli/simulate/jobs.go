@@ -31,7 +31,7 @@ type JobSummary struct {
 // HasJobs reports whether one of the trees at the start has a job.
 func (c Config) HasJobs() bool {
 	return slices.ContainsFunc(c.Trees, func(t tree.Spec) bool {
-		return slices.ContainsFunc(listWorkers(&t, nil), func(m worker) bool { return m.child.Job != nil })
+		return slices.ContainsFunc(listWorkers(&t, tree.Shape{}), func(m worker) bool { return m.child.Job != nil })
 	})
 }
 

@@ -132,6 +132,7 @@ func (w *world) bootstrapCluster() error {
 	}
 	for _, tree := range w.cfg.Trees {
 		cmds = append(cmds, newApplyCommand(w.withoutAbsentTrees(tree), "simulation"))
+		cmds = append(cmds, w.exampleNameCommands(&tree)...)
 	}
 	results, err := w.applyEntry(cmds)
 	if err != nil {
@@ -197,6 +198,9 @@ func (w *world) applyTreeFile(fault int, file string) {
 	w.lead.waiting = append(w.lead.waiting, proposal{cmd: newApplyCommand(tree, "the plan"), onRefused: func(err error) {
 		w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: fmt.Sprintf("%s is refused: %v", file, err)})
 	}})
+	for _, cmd := range w.exampleNameCommands(tree) { // for a pool that the file adds or enlarges
+		w.lead.waiting = append(w.lead.waiting, proposal{cmd: cmd})
+	}
 	w.lead.proposeNext()
 }
 
