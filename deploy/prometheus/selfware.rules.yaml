@@ -51,11 +51,14 @@ groups:
           summary: 'supervisors of {{ $labels.tree }} keep giving up'
           dashboard: *page
 
-      # The 10-minute condition resolves the alert soon after the last failure.
+      # The 10-minute condition resolves the alert soon after the last failure. Each 100 names in named pools
+      # allow one more failure, because a large pool always has a few.
       - alert: SelfwareFlaps
         expr: >-
           sum by (cluster, tree) (increase(selfware_restarts_total{cause=~"crash|oom|probe|liveness"}[1h])) > 12
           and round(sum by (cluster, tree) (increase(selfware_restarts_total{cause=~"crash|oom|probe|liveness"}[10m]))) > 1
+          unless sum by (cluster, tree) (increase(selfware_restarts_total{cause=~"crash|oom|probe|liveness"}[1h]))
+          <= 12 + sum by (cluster, tree) (max by (cluster, tree, path) (last_over_time(selfware_pool_names[2m]))) / 100
         labels: {severity: ticket}
         annotations:
           summary: 'children of {{ $labels.tree }} keep failing'

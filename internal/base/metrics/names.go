@@ -58,8 +58,11 @@ var (
 	Moves       = ClusterPage.register(TypeCounter, "moves_total", "Restarts of workers on a different node. Cause: crash, oom, operator (also if the program asked to move), node.", "tree", "cause")
 	Escalations = ClusterPage.register(TypeCounter, "escalations_total", "Number of times that a supervisor in the tree has given up.", "tree")
 	BudgetUsed  = ClusterPage.register(TypeGauge, "budget_used_ratio",
-		"Fraction of a restart limit that is used, for the 1,000 highest. A limit that siblings share has the path of the first sibling.", "tree", "path")
-	PauseStart = ClusterPage.register(TypeGauge, "pause_start_timestamp_seconds", "Unix time at which a path was paused, for the 1,000 oldest pauses.", "path")
+		"Fraction of a restart limit that is used, for the 1,000 highest. A limit that siblings share has the path of the first sibling. "+
+			"A named pool has one series, with the highest fraction among its instances.", "tree", "path")
+	PoolNames    = ClusterPage.register(TypeGauge, "pool_names", "Number of names in a named pool, for the first 1,000 such pools.", "tree", "path")
+	PoolMaxNames = ClusterPage.register(TypeGauge, "pool_max_names", "The max of a named pool. No name can be added once the pool has this many.", "tree", "path")
+	PauseStart   = ClusterPage.register(TypeGauge, "pause_start_timestamp_seconds", "Unix time at which a path was paused, for the 1,000 oldest pauses.", "path")
 
 	VolumeProtected = ClusterPage.register(TypeGauge, "volume_protected", "1 while a mirrored volume has a standby that can take over.", "tree", "volume")
 )
@@ -115,6 +118,7 @@ var (
 	ChildProcesses   = NodePage.register(TypeGauge, "child_processes", "Number of processes of a child.", "tree", "path")
 	ChildStart       = NodePage.register(TypeGauge, "child_start_time_seconds", "Unix time at which a child last started.", "tree", "path")
 	Unmeasured       = NodePage.register(TypeGauge, "children_unmeasured",
-		"Number of children without series of their own: all after the first 2,000 by path. Their memory and processes are summed by tree, with an empty path.")
+		"Number of children without series of their own: all after the 2,000 with the fewest siblings on the node. "+
+			"Their memory and processes are summed by tree, with an empty path.")
 	UnmeasuredCPU = NodePage.register(TypeGauge, "children_unmeasured_cpu_cores", "CPU cores used by the children that have no series of their own.", "tree")
 )

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"path"
 	"slices"
 	"time"
 
@@ -141,8 +142,8 @@ func (s *Server) getScrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]S
 	})
 }
 
-// maxPathSeries limits the number of series for restart limits, the number for pauses, and the number of
-// jobs that have series.
+// maxPathSeries limits the number of series for restart limits, the number for pauses, and the numbers of
+// jobs and of named pools that have series.
 const maxPathSeries = 1000
 
 func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
@@ -153,6 +154,7 @@ func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 		w.Put(metrics.ClusterInfo, 1, p.v.ClusterID(), profileOrDefault(s.cfg.Self.Profile))
 		writeNodeStatusMetrics(w, p)
 		windows = writeTreeMetrics(w, p.v, max(now, p.v.Clock()))
+		writeNamedPoolMetrics(w, p.v)
 		writeJobMetrics(w, p.v, max(now, p.v.Clock()))
 		writeCertificateMetrics(w, p.v)
 		writeMirrorMetrics(w, p.v)
@@ -210,7 +212,7 @@ func writeTreeMetrics(w *metrics.Writer, v fsm.View, now time.Duration) (windows
 		w.Put(metrics.TreeChildren, float64(c.Down), name, "down")
 		w.Put(metrics.TreeChildren, float64(c.Stopped), name, "stopped")
 		w.Put(metrics.TreeChildren, float64(c.Paused), name, "paused")
-		windows, pauses = append(windows, c.Windows...), append(pauses, c.Pauses...)
+		windows, pauses = append(windows, mergeWindowsOfNames(v.Tree(name), c.Windows)...), append(pauses, c.Pauses...)
 	}
 	for _, name := range names {
 		w.Flag(metrics.TreeFailed, v.Tree(name).Status() == tree.TreeFailed, name)
@@ -273,7 +275,21 @@ var childSeries = []struct {
 	{metrics.ChildStart, false, func(c *usage.ChildUsage) (float64, bool) { return float64(c.Started.Unix()), true }},
 }
 
+// sortBySiblings returns the children with the fewest siblings first, so that a large pool cannot take the series of all others.
+func sortBySiblings(children []usage.ChildUsage) []usage.ChildUsage {
+	counts := make(map[string]int)
+	for i := range children {
+		counts[path.Dir(children[i].Path)]++
+	}
+	return slices.SortedStableFunc(slices.Values(children), func(a, b usage.ChildUsage) int {
+		return cmp.Compare(counts[path.Dir(a.Path)], counts[path.Dir(b.Path)])
+	})
+}
+
 func writeChildMetrics(w *metrics.Writer, all []usage.ChildUsage) {
+	if len(all) > maxChildSeries {
+		all = sortBySiblings(all)
+	}
 	for _, series := range childSeries {
 		sums := make(map[string]float64)
 		for i := range all {

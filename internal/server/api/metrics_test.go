@@ -32,6 +32,38 @@ func (m *member) scrape(path string, texts ...string) string {
 	return page
 }
 
+// crashPendingChildren places all children that wait for a node, and lets them crash. It returns the index of the crashes.
+func (w *world) crashPendingChildren() uint64 {
+	assign, crash := fsm.Command{Type: fsm.TypeAssign}, fsm.Command{Type: fsm.TypeEvents}
+	w.nodes[0].machine.View(func(v fsm.View) {
+		for _, r := range v.Pending(fsm.MaxLives) {
+			assign.Assign = append(assign.Assign, tree.Assign{Path: r.Path, Epoch: r.Epoch, Node: w.nodes[0].self.ID})
+			crash.Events = append(crash.Events, tree.ChildEvent{Path: r.Path, Epoch: r.Epoch, Type: tree.EventCrashed})
+		}
+	})
+	w.must(assign)
+	return w.must(crash).Index
+}
+
+func TestSeriesOfANamedPoolDoNotGrowWithItsNames(t *testing.T) {
+	w := newWorld(t, 1)
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(2000, "max_restarts: 1"))})
+	w.nodes[0].scrape("/metrics/cluster", `pool_names{tree="shop",path="shop/tenants"} 0`)
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, "{name: wiki, children: [{id: db, run: x, max_restarts: 4}]}")})
+	change := &fsm.Names{Path: "shop/tenants"}
+	for i := range 1000 {
+		change.Add = append(change.Add, fmt.Sprint("n", i))
+	}
+	w.must(fsm.Command{Type: fsm.TypeNames, Names: change})
+	w.crashPendingChildren()
+	const pool = `{tree="shop",path="shop/tenants"} `
+	page := w.nodes[0].scrape("/metrics/cluster", "pool_names"+pool+"1000\n", "pool_max_names"+pool+"2000\n", "budget_used_ratio"+pool+"1\n",
+		`budget_used_ratio{tree="wiki",path="wiki/db"} 0.25`)
+	if n := strings.Count(page, "shop/tenants/"); n > 0 {
+		t.Errorf("%d series have the path of an instance", n)
+	}
+}
+
 func TestScrapeOfTenThousandChildren(t *testing.T) {
 	need.NotShort(t)
 	w := newWorld(t, 1)
@@ -44,15 +76,7 @@ func TestScrapeOfTenThousandChildren(t *testing.T) {
 		s.Name, s.RestartPolicy.MaxRestarts = fmt.Sprint("service-", i), 101-i
 		w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: s})
 	}
-	assign, crash := fsm.Command{Type: fsm.TypeAssign}, fsm.Command{Type: fsm.TypeEvents}
-	w.nodes[0].machine.View(func(v fsm.View) {
-		for _, r := range v.Pending(fsm.MaxLives) {
-			assign.Assign = append(assign.Assign, tree.Assign{Path: r.Path, Epoch: r.Epoch, Node: w.nodes[0].self.ID})
-			crash.Events = append(crash.Events, tree.ChildEvent{Path: r.Path, Epoch: r.Epoch, Type: tree.EventCrashed})
-		}
-	})
-	w.must(assign)
-	index := w.must(crash).Index
+	index := w.crashPendingChildren()
 	w.lead(nil)
 	page := w.nodes[0].scrape("/metrics/cluster", "quorum_margin -1\n", `{tree="service-7",state="waiting"} 100`, `path="service-99/worker-0"} 0.5`,
 		fmt.Sprintf(`restarts_total{tree="service-7",cause="crash"} 100 # {index="%d"}`, index), `moves_total{tree="service-7",cause="node"} 0`+"\n")
@@ -67,8 +91,10 @@ func TestSeriesOfChildrenAreBounded(t *testing.T) {
 	for i := range 2003 {
 		sample.Children = append(sample.Children, usage.ChildUsage{Path: fmt.Sprint("shop/", i), Memory: 10, MemoryLimit: 20, CPU: 0.5})
 	}
+	sample.Children = append(sample.Children, usage.ChildUsage{Path: "wiki/db", Memory: 7, MemoryLimit: 20})
 	w := newWorld(t, 2, func(c *api.Config) { c.Usage = func() *usage.Sample { return &sample } })
-	page := w.nodes[0].scrape("/metrics?node=n2", "\nselfware_leads 0\n", "children_unmeasured 3\n", `memory_bytes{tree="shop",path=""} 30`, `cpu_cores{tree="shop"} 1.5`)
+	page := w.nodes[0].scrape("/metrics?node=n2", "\nselfware_leads 0\n", "children_unmeasured 4\n", `memory_bytes{tree="shop",path=""} 40`, `cpu_cores{tree="shop"} 2`,
+		`memory_bytes{tree="wiki",path="wiki/db"} 7`)
 	if n := strings.Count(page, "memory_limit_bytes{"); n != 2000 {
 		t.Errorf("%d series", n)
 	}

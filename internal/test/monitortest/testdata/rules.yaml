@@ -55,6 +55,9 @@ tests:
       - {series: 'selfware_escalations_total{tree="pay"}', values: 0 1 2 3x40}
       - {series: 'selfware_escalations_total{tree="shop"}', values: 0 1 2x40}
       - {series: 'selfware_restarts_total{tree="pay",cause="oom"}', values: 0+1x20 20x20}
+      - {series: 'selfware_pool_names{tree="pay",path="pay/banks"}', values: 100x40}
+      - {series: 'selfware_restarts_total{tree="saas",cause="crash"}', values: 0+1x40}
+      - {series: 'selfware_pool_names{tree="saas",path="saas/tenants"}', values: 10000x40}
       - {series: 'selfware_restarts_total{tree="shop",cause="update"}', values: 0+5x40}
       - {series: 'selfware_quorum_margin{cluster="three"}', values: 0x20}
       - {series: 'selfware_voters{cluster="three"}', values: 3x20}
