@@ -36,7 +36,7 @@ type Life struct {
 	Reason  string
 	Attempt int
 	// Env has the variables that a process would get in addition to its node's environment: env from the
-	// tree file, and SELFWARE_*.
+	// tree file, and SELFWARE_*. An instance of a named pool finds its name in Env["SELFWARE_INSTANCE"].
 	Env map[string]string
 
 	signs supervisor.Signs

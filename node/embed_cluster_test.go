@@ -84,6 +84,34 @@ children:
 	}
 }
 
+// TestFunctionsInANamedPool: each instance learns its name, keeps it on another node, and stops alone when it is removed.
+func TestFunctionsInANamedPool(t *testing.T) {
+	var l *lab
+	funcs := map[string]cluster.Func{"tenant": func(ctx context.Context, life cluster.Life) error { return l.work(untilDone)(ctx, life) }}
+	l = newLab(t, funcs, funcs, funcs)
+	l.apply("{name: t, children: [{id: p, pool: {named: true, template: {func: tenant, exclusive: true}}}]}")
+	l.submit(fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: "t/p", Add: []string{"acme", "bolt", "core"}}})
+	if nodes := []string{l.runs("t/p/acme"), l.runs("t/p/bolt"), l.runs("t/p/core")}; len(slices.Compact(slices.Sorted(slices.Values(nodes)))) != 3 {
+		t.Errorf("the instances run on %q", nodes)
+	}
+	l.submit(fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: "t/p", Remove: []string{"bolt"}}})
+	l.until("the removed function returns", func() bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return len(l.inside["t/p/bolt"]) == 0
+	})
+	if err := l.node(l.runs("t/p/acme")).Close(); err != nil {
+		t.Error(err)
+	}
+	l.until("acme runs on another node", func() bool { return len(l.lives("t/p/acme")) == 2 })
+	for name, runs := range map[string]int{"acme": 2, "bolt": 1, "core": 1} {
+		lives := l.lives("t/p/" + name)
+		if len(lives) != runs || lives[runs-1].Env["SELFWARE_INSTANCE"] != name {
+			t.Errorf("%s has had the runs %+v, want %d", name, lives, runs)
+		}
+	}
+}
+
 // TestFunctionMovesWhenItsNodeIsGone: a node leaves, or is cut off. Its functions start on another
 // node that has registered them.
 func TestFunctionMovesWhenItsNodeIsGone(t *testing.T) {
