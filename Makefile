@@ -272,13 +272,14 @@ vulncheck:
 	@$(DOWNLOAD) . $(GOVULNCHECK)
 	$(GO_OFFLINE) run $(GOVULNCHECK) -db '$(VULNDB)' ./...
 
-FOR_MACOS = CGO_ENABLED=0 GOOS=darwin $(GO)
+FOR_MACOS = CGO_ENABLED=0 GOOS=darwin
 
-# The client for macOS is vetted file by file, because its tests need Linux.
+# The packages of the client for macOS are vetted by their files, because their tests need Linux.
 .PHONY: lint-format
 lint: lint-format
 	$(GO) vet ./...
-	$(FOR_MACOS) vet $$($(FOR_MACOS) list -f '{{range .GoFiles}}{{$$.Dir}}/{{.}} {{end}}' ./cmd/selfware-node)
+	$(FOR_MACOS) $(GO) list -deps -f '{{if and .Module .Module.Main}}{{range .GoFiles}} {{$$.Dir}}/{{.}}{{end}}{{end}}' ./cmd/selfware-node | \
+		$(FOR_MACOS) xargs -L 1 $(GO) vet
 	@$(DOWNLOAD) $(STATICCHECK)
 	$(GO_OFFLINE) run $(STATICCHECK) ./...
 	$(GO) test -count=1 ./internal/test/lint

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -36,7 +38,7 @@ type pipeline struct {
 
 func (p *pipeline) runWithToken(t *testing.T, line string) (text string, code int) {
 	t.Helper()
-	env := []string{envCredential + "=" + p.token, "SELFWARE_API=" + p.Nodes[0].API()}
+	env := []string{flags.EnvCredential + "=" + p.token, "SELFWARE_API=" + p.Nodes[0].API()}
 	out, errs, code := lab.RunWithInput(t, "", env, binary, strings.Fields(line)...)
 	return out + errs, code
 }
@@ -48,7 +50,7 @@ func (p *pipeline) followAdvice(t *testing.T, text, want string) string {
 	if advice == nil || advice[1] != want {
 		t.Fatalf("want %q in\n%s", want, text)
 	}
-	r := p.expectWithInput(t, 0, "", strings.Replace(advice[1], "USER", currentUserName(), 1))
+	r := p.expectWithInput(t, 0, "", strings.Replace(advice[1], "USER", console.UserName(), 1))
 	p.token = strings.TrimSpace(r.out)
 	return strings.Join(regexp.MustCompile("warning: .*").FindAllString(r.err, -1), "\n")
 }
@@ -75,7 +77,7 @@ func TestAdviceForTheTokenOfAProject(t *testing.T) {
 	}
 	p := &pipeline{live: startLive(t, map[string]string{".env": "DB_PASSWORD=hunter2\n", "data.tar": archive.String()})}
 	p.token = strings.TrimSpace(p.run(t, "access add ci --role operate --tree shop --for 90d --print"))
-	apply, admin := "apply "+writeProcessProject(t, p.live, "")+" --wait --stable-for 0s", "access add ci --role admin --tree shop --as "+currentUserName()
+	apply, admin := "apply "+writeProcessProject(t, p.live, "")+" --wait --stable-for 0s", "access add ci --role admin --tree shop --as "+console.UserName()
 	succeed := func(line string) {
 		t.Helper()
 		if text, code := p.runWithToken(t, line); code != 0 {

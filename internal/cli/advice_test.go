@@ -34,7 +34,7 @@ func TestAdviceCanBeTyped(t *testing.T) {
 		"--cap-add --host --context --config --connection --url --root --runtime --cgroup-manager --previous --tail --it --interactive --replicas --output --inodes --unix-socket") {
 		known[other] = true // systemctl, curl, docker, kubectl, du or a daemon has it
 	}
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	addFlagNames(known, app.Flags, app.Commands)
 	for _, f := range flags {
 		if !known[f.line] {
@@ -42,7 +42,7 @@ func TestAdviceCanBeTyped(t *testing.T) {
 		}
 	}
 	for _, a := range all {
-		_, err := reorderArgs(newApp(nil), strings.Fields(a.line))
+		_, err := reorderArgs(newApp(nil, sourceVersion), strings.Fields(a.line))
 		if err != nil && (a.whole || !strings.Contains(err.Error(), " is missing: ")) {
 			t.Errorf("%s: %s\n  %v", a.at, a.line, err)
 		}
@@ -59,7 +59,14 @@ func addFlagNames(known map[string]bool, flags []cli.Flag, commands []*cli.Comma
 	}
 }
 
-// adviceIn collects the commands and the flags in all texts of the shipped source.
+// uncheckedFolders are not shipped, have the flags of other programs, or put their advice together from pieces.
+var uncheckedFolders = []string{
+	".git", "examples", "jepsen-lite", "internal/cli/bench", "internal/dist", "internal/test",
+	"internal/compose", "internal/network/uplink", "internal/process/oci", "internal/remote", "internal/storage",
+	"internal/base/site", "internal/leader", "internal/model/fields", "internal/model/repoaddress",
+}
+
+// adviceIn collects the commands and the flags in the texts of the source, outside uncheckedFolders.
 func adviceIn(t *testing.T) (all, flags []advised) {
 	t.Helper()
 	files := token.NewFileSet()
@@ -68,7 +75,7 @@ func adviceIn(t *testing.T) (all, flags []advised) {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && slices.Contains([]string{"internal", "jepsen-lite", "examples", "bench", "testdata", ".git"}, d.Name()):
+		case d.IsDir() && (slices.Contains(uncheckedFolders, name) || d.Name() == "testdata"):
 			return fs.SkipDir
 		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 			return nil
@@ -157,7 +164,7 @@ func commandsIn(text string) (lines []string) {
 		switch {
 		case word == "selfware-node":
 			add(m[1])
-		case more && newApp(nil).Command(word) != nil:
+		case more && newApp(nil, sourceVersion).Command(word) != nil:
 			add(m[1])
 		}
 	}

@@ -4,43 +4,56 @@ import (
 	"fmt"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/cli/admin"
+	"github.com/selfware/selfware/internal/cli/apply"
+	"github.com/selfware/selfware/internal/cli/auth"
+	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/control"
+	"github.com/selfware/selfware/internal/cli/daemon"
+	"github.com/selfware/selfware/internal/cli/dashboard"
+	"github.com/selfware/selfware/internal/cli/diagnose"
+	"github.com/selfware/selfware/internal/cli/exit"
+	"github.com/selfware/selfware/internal/cli/ingress"
+	"github.com/selfware/selfware/internal/cli/inspect"
+	"github.com/selfware/selfware/internal/cli/logs"
+	"github.com/selfware/selfware/internal/cli/move"
+	"github.com/selfware/selfware/internal/cli/secrets"
+	"github.com/selfware/selfware/internal/cli/signals"
+	"github.com/selfware/selfware/internal/cli/upgrade"
+	"github.com/selfware/selfware/internal/cli/volumes"
+	"github.com/selfware/selfware/internal/cli/whatif"
 )
 
-// app holds the state that all commands share.
-type app struct {
-	signals *signalHandler
-}
-
-// allCommands lists every command. Each command is defined in the file cmd_NAME.go, or in the file of its
-// family. A visible command also needs a place in commandGroups and an entry in commandExamples.
-func allCommands(a *app) []*cli.Command {
-	return append(nodeCommands(a),
-		machinesCommand(), upgradeCommand(), tokenCommand(), leaveCommand(),
-		validateCommand(), planCommand(), applyCommand(), deleteCommand(),
-		rolloutCommand(), importCommand(), schemaCommand(), policyCommand(), simulateCommand(),
-		statusCommand(), treeCommand(), nodesCommand(),
-		eventsCommand(), whyCommand(), explainCommand(), logsCommand(), topCommand(a),
-		startCommand(), stopCommand(), restartCommand(), reloadCommand(), moveCommand(), rebalanceCommand(),
-		pauseCommand(), resumeCommand(), resetCommand(),
-		runJobCommand(), scaleCommand(), instancesCommand(),
-		drainCommand(), undrainCommand(), forgetCommand(), pauseNodeCommand(), resumeNodeCommand(),
-		raftCommand(), accessCommand(), loginCommand(), logoutCommand(), dialCommand(),
-		doctorCommand(), bundleCommand(),
+// allCommands lists every command. A visible command also needs a place in commandGroups and an entry in commandExamples.
+func allCommands(sig *signals.Handler) []*cli.Command {
+	return append(daemon.Commands(sig),
+		admin.MachinesCommand(), upgrade.Command(), admin.TokenCommand(), move.LeaveCommand(),
+		apply.ValidateCommand(), apply.PlanCommand(), apply.Command(), apply.DeleteCommand(),
+		apply.RolloutCommand(), apply.ImportCommand(), apply.SchemaCommand(), whatif.PolicyCommand(), whatif.SimulateCommand(),
+		inspect.StatusCommand(), inspect.TreeCommand(), inspect.NodesCommand(),
+		inspect.EventsCommand(), inspect.WhyCommand(), whatif.ExplainCommand(), logs.Command(), inspect.TopCommand(sig),
+		control.StartCommand(), control.StopCommand(), control.RestartCommand(), control.ReloadCommand(), move.Command(), move.RebalanceCommand(),
+		control.PauseCommand(), control.ResumeCommand(), control.ResetCommand(),
+		control.RunJobCommand(), control.ScaleCommand(), control.InstancesCommand(),
+		move.DrainCommand(), move.UndrainCommand(), move.ForgetCommand(), control.PauseNodeCommand(), control.ResumeNodeCommand(),
+		admin.RaftCommand(), auth.AccessCommand(), auth.LoginCommand(), auth.LogoutCommand(), auth.DialCommand(),
+		diagnose.DoctorCommand(), diagnose.BundleCommand(),
 		completionCommand(), completeCommand(), versionCommand(),
-		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
-		portsCommand(), urlsCommand(), networkCommand(), connectCommand(), forwardCommand(), execCommand(a),
-		volumesCommand(), secretCommand(), rotateCommand(), recoveryCodeCommand(),
+		dashboard.Command(), admin.LockCommand(), admin.UnlockCommand(), admin.NotifyCommand(),
+		ingress.PortsCommand(), ingress.URLsCommand(), ingress.NetworkCommand(), ingress.ConnectCommand(), ingress.ForwardCommand(), control.ExecCommand(sig),
+		volumes.Command(), secrets.Command(), admin.RotateCommand(), admin.RecoveryCodeCommand(),
 	)
 }
 
-func newApp(sig *signalHandler) *cli.App {
+func newApp(sig *signals.Handler, version string) *cli.App {
 	cli.VersionFlag = &cli.BoolFlag{Name: "version", Usage: "print the version", DisableDefaultText: true}
 	cli.HelpFlag = &cli.BoolFlag{Name: "help", Aliases: []string{"h"}, Usage: "show help", DisableDefaultText: true}
 	cli.VersionPrinter = func(c *cli.Context) { fmt.Fprintln(c.App.Writer, version) }
 	cli.HelpPrinter = printHelp
-	commands := allCommands(&app{signals: sig})
+	commands := allCommands(sig)
 	addDryRuns(commands, "")
-	acceptPathsWithoutSupervisors(commands)
+	childpath.AcceptWithoutSupervisors(commands)
 	acceptListWords(commands)
 	applyCommandDefaults(commands)
 	return &cli.App{
@@ -56,7 +69,7 @@ func newApp(sig *signalHandler) *cli.App {
 		HideHelpCommand:           true,
 		DisableSliceFlagSeparator: true,
 		OnUsageError:              wrapUsageError,
-		ExitErrHandler:            func(*cli.Context, error) {}, // reportError prints the error and chooses the exit code
+		ExitErrHandler:            func(*cli.Context, error) {}, // exit.Report prints the error and chooses the exit code
 	}
 }
 
@@ -69,5 +82,13 @@ func applyCommandDefaults(commands []*cli.Command) {
 	}
 }
 
-// wrapUsageError marks an error from parsing a flag's value as a usageError.
-func wrapUsageError(_ *cli.Context, err error, _ bool) error { return usageError{err.Error()} }
+// wrapUsageError marks an error from parsing a flag's value as a mistake in the command line.
+func wrapUsageError(_ *cli.Context, err error, _ bool) error { return exit.Usagef("%v", err) }
+
+// refuseEmptyCluster keeps a script whose variable is unset from changing the current cluster instead.
+func refuseEmptyCluster(_ *cli.Context, name string) error {
+	if name == "" {
+		return exit.Usagef("flag --cluster needs a value")
+	}
+	return nil
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -80,7 +81,10 @@ func TestFilesFromApplyToRestore(t *testing.T) {
 	}
 	next := strings.Replace(shippedTree, "./build", "./next", 1)
 	l.expectWithInput(t, 0, next, "plan -", "~ api.sh", `+ "a\x1b[2Jb"`)
-	var plan treePlan
+	var plan struct {
+		Tag   string
+		Files []upload.Preview
+	}
 	if err := json.Unmarshal([]byte(l.expectWithInput(t, 0, next, "plan - --json").out), &plan); err != nil || len(plan.Files) != 1 || plan.Files[0].Changed != 1 {
 		t.Errorf("%+v, %v", plan, err)
 	}

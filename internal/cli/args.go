@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/cli/exit"
 )
 
 // reorderArgs reorders a command line so that the flag package accepts all of it. That package stops at
@@ -126,12 +128,12 @@ func (a *argParser) unknownWordError(kind, word string, names []string) error {
 		shown = strconv.Quote(strings.Join(append(slices.Clone(a.path), word), " "))
 	}
 	if (word == "-o" || word == "--output") && slices.Contains(names, "--json") {
-		return usagef("unknown flag %s\nFor JSON output, use --json.", word)
+		return exit.Usagef("unknown flag %s\nFor JSON output, use --json.", word)
 	}
 	if advice := findHint(a.path, word, a.rest); advice != "" {
-		return usagef("unknown %s %s\n%s", kind, shown, advice)
+		return exit.Usagef("unknown %s %s\n%s", kind, shown, advice)
 	}
-	return usagef("unknown %s %s%s\nRun `%s --help` to list all %[1]ss.", kind, shown, suggestName(word, names), a.fullCommandName())
+	return exit.Usagef("unknown %s %s%s\nRun `%s --help` to list all %[1]ss.", kind, shown, suggestName(word, names), a.fullCommandName())
 }
 
 func (a *argParser) setHelp() { a.help = true }
@@ -150,16 +152,16 @@ func (a *argParser) parseFlag(word string) error {
 	name = f.Names()[0]
 	_, many := f.(*cli.StringSliceFlag)
 	if a.seenFlags[name] && !many {
-		return usagef("flag %s is given twice", flagWithDashes(name))
+		return exit.Usagef("flag %s is given twice", flagWithDashes(name))
 	}
 	a.seenFlags[name] = true
 	if doc, ok := f.(cli.DocGenerationFlag); ok && doc.TakesValue() && !hasValue {
 		if len(a.rest) == 0 {
-			return usagef("flag %s needs a value", flagWithDashes(name))
+			return exit.Usagef("flag %s needs a value", flagWithDashes(name))
 		}
 		value, hasValue, a.rest = a.rest[0], true, a.rest[1:]
 		if strings.HasPrefix(value, "-") && value != "-" {
-			return usagef("flag %s needs a value; if the value begins with a dash, write %s=%s", flagWithDashes(name), flagWithDashes(name), value)
+			return exit.Usagef("flag %s needs a value; if the value begins with a dash, write %s=%s", flagWithDashes(name), flagWithDashes(name), value)
 		}
 	}
 	text := "--" + name
@@ -203,7 +205,7 @@ func (a *argParser) passGlobalFlagsToCommand() error {
 		case first < 0:
 			a.commandFlags = slices.Insert(a.commandFlags, 0, text)
 		case a.commandFlags[first] != text:
-			return usagef("flag %s is given before and after the command, with different values; give all of them after %s", flag, a.fullCommandName())
+			return exit.Usagef("flag %s is given before and after the command, with different values; give all of them after %s", flag, a.fullCommandName())
 		}
 	}
 	a.globalFlags = remaining
@@ -238,7 +240,7 @@ func (a *argParser) checkArgCount() error {
 	case c == nil:
 		return nil
 	case len(c.Subcommands) > 0 && c.Action == nil:
-		return usagef("%s needs a command: %s\nRun `%[1]s --help` to see what they do.", a.fullCommandName(), strings.Join(subcommandNames(c), ", "))
+		return exit.Usagef("%s needs a command: %s\nRun `%[1]s --help` to see what they do.", a.fullCommandName(), strings.Join(subcommandNames(c), ", "))
 	}
 	least, most := 0, 0
 	var missing string
@@ -256,9 +258,9 @@ func (a *argParser) checkArgCount() error {
 	}
 	switch n := len(a.positional); {
 	case n < least && !a.seenFlags["file"] && !a.seenFlags["outdated"]: // these flags take the place of the arguments
-		return usagef("%s is missing: %s", strings.TrimSuffix(missing, "..."), a.usageLine(c))
+		return exit.Usagef("%s is missing: %s", strings.TrimSuffix(missing, "..."), a.usageLine(c))
 	case n > most:
-		return usagef("unexpected argument %q: %s\n%s", a.positional[most], a.usageLine(c), argumentHints[strings.Join(a.path, " ")])
+		return exit.Usagef("unexpected argument %q: %s\n%s", a.positional[most], a.usageLine(c), argumentHints[strings.Join(a.path, " ")])
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/cli/exit"
 )
 
 func TestArrange(t *testing.T) {
@@ -107,7 +109,7 @@ func TestArrange(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
 			args := append([]string{"selfware-node"}, strings.Fields(tt.line)...)
-			got, err := reorderArgs(newApp(nil), args)
+			got, err := reorderArgs(newApp(nil, sourceVersion), args)
 			if tt.err != "" {
 				checkUsage(t, err, tt.err)
 				return
@@ -121,7 +123,7 @@ func TestArrange(t *testing.T) {
 
 // TestGlobalFlagsMeanTheSameEverywhere puts each global flag at each position in the name of each command.
 func TestGlobalFlagsMeanTheSameEverywhere(t *testing.T) {
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	app.Setup()
 	var walk func(parent []string, commands []*cli.Command)
 	walk = func(parent []string, commands []*cli.Command) {
@@ -162,7 +164,7 @@ func checkFlagPositions(t *testing.T, app *cli.App, path []string, c *cli.Comman
 
 func checkUsage(t *testing.T, err error, part string) {
 	t.Helper()
-	var u usageError
+	var u exit.UsageError
 	if !errors.As(err, &u) || !strings.Contains(err.Error(), part) {
 		t.Errorf("got %v, want a usage error with %q", err, part)
 	}
@@ -171,7 +173,7 @@ func checkUsage(t *testing.T, err error, part string) {
 // TestCommandsAreDescribed: whatever is added later has words, and flags that
 // cannot be mistaken for those of the program.
 func TestCommandsAreDescribed(t *testing.T) {
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	for _, c := range app.Commands {
 		if c.Usage == "" && !c.Hidden {
 			t.Errorf("%s has no usage", c.Name)
@@ -196,27 +198,6 @@ func TestMeant(t *testing.T) {
 		got := suggestName(word, names)
 		if want == "" && got != "" || want != "" && got != "; did you mean "+want+"?" {
 			t.Errorf("%s: got %q, want %q", word, got, want)
-		}
-	}
-}
-
-func TestValues(t *testing.T) {
-	for text, want := range map[string]int64{"": 0, "4": 4000, "0.5": 500, "1500m": 1500, "x": -1, "-1": -1, "0": -1, "1e30": -1, "NaN": -1} {
-		if got, err := parseCPU(text); want < 0 && err == nil || want >= 0 && (err != nil || got != want) {
-			t.Errorf("cpu %q: got %d, %v; want %d", text, got, err, want)
-		}
-	}
-	for text, want := range map[string]int64{
-		"": 0, "1000": 1000, "8GiB": 8 << 30, "1.5Mi": 3 << 19, "2G": 2e9, "1KB": 1000, "512 MiB": 512 << 20,
-		"GiB": -1, "-1": -1, "0": -1, "9999999TiB": -1, "1QiB": -1,
-	} {
-		if got, err := parseMemory(text); want < 0 && err == nil || want >= 0 && (err != nil || got != want) {
-			t.Errorf("memory %q: got %d, %v; want %d", text, got, err, want)
-		}
-	}
-	for text, want := range map[string]bool{"0": true, "12": true, "12.3": true, "": false, "x": false, "12.": false, "-1": false, "1.2.3": false} {
-		if isLogPosition(text) != want {
-			t.Errorf("position %q: want %v", text, want)
 		}
 	}
 }

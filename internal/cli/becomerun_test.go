@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -21,7 +22,7 @@ func TestTokenIsNotLeft(t *testing.T) {
 	first := c.Nodes[0]
 	token := strings.TrimSpace(c.CLI("token", "--data", first.Dir))
 	second := c.NewNode("n2", 2)
-	second.Env = []string{envToken + "=" + token}
+	second.Env = []string{flags.EnvToken + "=" + token}
 	c.Nodes = append(c.Nodes, second)
 	dir := second.Dir
 	cmd := exec.Command(binary, "join", first.IP, "--token", token, "--data", dir, "--name", second.Name, "--bind", second.IP, "--log-level", "warn")

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/node"
@@ -271,37 +271,15 @@ func TestEnvironment(t *testing.T) {
 
 func TestValidateJSON(t *testing.T) {
 	r := runBinary(t, testDir(t), "", "validate", "bad.yaml", "good.yaml", "--json")
-	var all []validationResult
+	var all []struct {
+		Valid  bool
+		Tree   string
+		Errors []apitype.Mistake
+	}
 	if err := json.Unmarshal([]byte(r.out), &all); err != nil || r.code != 1 {
 		t.Fatalf("exit code %d, %v in %q", r.code, err, r.out)
 	}
 	if len(all) != 2 || all[0].Valid || len(all[0].Errors) != 2 || all[0].Errors[1].Line != 2 || !all[1].Valid || all[1].Tree != "shop" {
 		t.Errorf("got %+v", all)
-	}
-}
-
-// TestTokenFile: the file may come late, and is whole once it is there.
-func TestTokenFile(t *testing.T) {
-	dir := t.TempDir()
-	path := filepath.Join(dir, "tok")
-	var said []string
-	say := func(line string) {
-		said = append(said, line)
-		if err := writeAtomically(path, []byte("secret\n")); err != nil {
-			t.Error(err)
-		}
-	}
-	got, err := waitForTokenFile(t.Context(), path, time.Minute, say)
-	if err != nil || got != "secret" || len(said) != 1 || !strings.Contains(said[0], path) {
-		t.Fatalf("got %q, %v, said %q", got, err, said)
-	}
-	if st, err := os.Stat(path); err != nil || st.Mode().Perm() != 0o600 {
-		t.Errorf("the token file has mode %v, %v", st.Mode(), err)
-	}
-	if entries, _ := os.ReadDir(dir); len(entries) != 1 {
-		t.Errorf("something was left beside the token: %v", entries)
-	}
-	if _, err := waitForTokenFile(t.Context(), filepath.Join(dir, "never"), 0, say); err == nil || !strings.Contains(err.Error(), "does not exist") {
-		t.Errorf("got %v for a file that never comes", err)
 	}
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/remote/logins"
 )
 
@@ -48,11 +50,11 @@ func TestNamedLogins(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %d and %q\n%s", step.line, r.code, step.code, step.stderr, r.err)
 		}
 	}
-	t.Setenv(envCluster, "staging")
-	if _, err := resolveTarget("", "", ""); err == nil {
+	t.Setenv(flags.EnvCluster, "staging")
+	if _, err := connect.ResolveTarget("", "", ""); err == nil {
 		t.Error("a missing login in SELFWARE_CLUSTER falls back to the current login")
 	}
-	if _, err := resolveTarget("", "", "live"); err != nil {
+	if _, err := connect.ResolveTarget("", "", "live"); err != nil {
 		t.Errorf("--cluster does not override SELFWARE_CLUSTER: %v", err)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/cli/daemon"
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -20,7 +22,7 @@ func TestClientOnly(t *testing.T) {
 	})
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	client := filepath.Join(t.TempDir(), programName)
-	if out, err := exec.Command("go", "build", "-tags", "clientonly", "-ldflags", "-w", "-o", client, ".").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-tags", "clientonly", "-ldflags", "-w", "-o", client, "../../cmd/selfware-node").CombinedOutput(); err != nil {
 		t.Fatalf("cannot build the client: %v\n%s", err, out)
 	}
 	expect := func(wantCode int, want, line string) {
@@ -35,21 +37,21 @@ func TestClientOnly(t *testing.T) {
 	if !strings.Contains(modules, "urfave/cli") || regexp.MustCompile(`raft|bbolt|huma`).MatchString(modules) {
 		t.Errorf("the client must link the command line, and no library of the server:\n%s", modules)
 	}
-	for _, command := range nodeCommands(&app{}) {
+	for _, command := range daemon.Commands(nil) {
 		if !command.Hidden {
-			expect(exitFailed, "nodes need Linux", command.Name+" 127.0.0.1 --bind 127.0.0.2 --data d")
+			expect(exit.Failed, "nodes need Linux", command.Name+" 127.0.0.1 --bind 127.0.0.2 --data d")
 		}
 	}
 	for _, line := range []string{"token", "upgrade", "restart --outdated", "volumes create-store", "doctor --before-join 127.0.0.1", "status --data " + l.data} {
-		expect(exitFailed, "nodes need Linux", line)
+		expect(exit.Failed, "nodes need Linux", line)
 	}
-	expect(exitDone, "recover (needs Linux)", "--help")
+	expect(exit.Done, "recover (needs Linux)", "--help")
 
 	token := regexp.MustCompile(`swl1-\S+`).FindString(l.run(t, "access add ann --role admin"))
-	expect(exitDone, "You are ann", "login "+token)
-	expect(exitDone, "shop", "apply --wait "+filepath.Join(l.dir, "shop.yaml"))
+	expect(exit.Done, "You are ann", "login "+token)
+	expect(exit.Done, "shop", "apply --wait "+filepath.Join(l.dir, "shop.yaml"))
 	l.waitForVersion(t, "v1")
-	expect(exitDone, "v1", "logs shop/api")
-	expect(exitDone, "api.sh", "exec shop/api -- ls")
-	expect(exitFailed, "needs Linux", "dashboard")
+	expect(exit.Done, "v1", "logs shop/api")
+	expect(exit.Done, "api.sh", "exec shop/api -- ls")
+	expect(exit.Failed, "needs Linux", "dashboard")
 }

@@ -82,7 +82,7 @@ func TestCompletion(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.before+" "+tt.current, func(t *testing.T) {
-			app := newApp(nil)
+			app := newApp(nil, sourceVersion)
 			app.Setup()
 			k := completer{app: app, ctx: t.Context()}
 			got := k.findCandidates(strings.Fields(tt.before), tt.current)
@@ -113,7 +113,7 @@ _selfware_node; echo "${COMPREPLY[@]}"`
 
 // TestHiddenCommandsStayHidden: the scripts' own command is no candidate.
 func TestHiddenCommandsStayHidden(t *testing.T) {
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	app.Setup()
 	k := completer{app: app, ctx: t.Context()}
 	for _, c := range app.Commands {

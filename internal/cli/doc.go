@@ -1,28 +1,46 @@
-// Package cli is all of selfware in one binary: the node, the commands that inspect and change a
-// cluster, and `dev`, which runs three nodes on one machine. This package has only flags and wiring; the
-// packages node, api and spec do the work. All commands are listed in app.go, and each command or family
-// of commands has a file cmd_NAME.go. help.go groups the commands, examples.go has their examples, and
-// hints.go has advice for people who type the commands of other tools.
+// Package cli is the command line of selfware-node. It lists all commands (app.go), parses their arguments, and prints help,
+// examples, completions and hints for people who type the commands of other tools. Flags work before and after arguments,
+// and no flag is silently ignored.
 //
-//   - A command talks to the node given by --data or --api, or else by SELFWARE_DATA or SELFWARE_API.
-//     Without these it uses the node in /var/lib/selfware if the user has access to that data dir, and
-//     otherwise any node of the cluster that the user last logged in to.
-//   - Exit codes: 0 done; 1 refused, failed or uncertain; 2 wrong command line. Errors go to stderr as
-//     "selfware-node: cannot X: why". If a command may or may not have been carried out, the error says
-//     so.
-//   - Flags work before and after arguments (reorderArgs). No flag is silently ignored.
-//   - On SIGINT or SIGTERM a running node first stops its children and then disconnects from the other
-//     nodes. A second Ctrl-C makes it exit at once, and the kernel kills its children. SIGHUP stops a
-//     node that has a terminal, unless nohup started it; other nodes ignore SIGHUP. See signalHandler.
-//   - If the node cannot be reached, the error says where it was expected and how to start it.
+// The commands are in packages by subject. They have only flags, requests and output; the packages node, spec and api/client
+// do the work.
 //
-// On macOS, or with the build tag clientonly, the binary is only a client. client_only.go then replaces the
-// files local_*.go and the commands in node_roles.go, which need a node on this machine.
+//	apply      validate, plan, apply, rollout, delete, import, schema
+//	inspect    status, tree, nodes, events, why, top
+//	logs       logs
+//	whatif     explain, policy, simulate
+//	control    start, stop, restart, reload, pause, scale, run-job, exec
+//	move       move, rebalance, drain, leave
+//	volumes    volumes
+//	secrets    secret
+//	ingress    ports, urls, network, connect, forward
+//	auth       access, login, logout
+//	admin      machines, token, rotate, lock, raft, notify
+//	diagnose   doctor, bundle
+//	dashboard  dashboard
+//	upgrade    upgrade
+//	daemon     init, join, run, dev, replay, recover, bench
 //
-// Subpackages: show prints the answers of the API; knock checks that a cluster can be joined before a
-// data dir is written; dev runs several nodes as processes; recovery and replay read the data dirs of
-// stopped nodes.
+// The commands share these packages:
 //
-// The tests have tables of command lines for reorderArgs, run the built binary to check exit codes and
-// messages, and compare the printed output with golden files.
+//	exit       exit codes, and the errors that choose them
+//	signals    what Ctrl-C and other signals do
+//	flags      common flags and environment variables
+//	console    the terminal, questions and JSON
+//	fileio     files that the command line names
+//	datadir    the node on this machine
+//	connect    the client for the chosen node
+//	childpath  short names of children
+//	treefile   tree files and Compose projects
+//	uploads    the progress of shipped files
+//	await      --wait
+//	progress   the line that says what a command waits for
+//	show       the answers of the API, printed for people
+//
+// Each of the other packages does the work of one or two commands, and knows nothing of flags.
+//
+// On macOS, or with the build tag clientonly, the binary is only a client. In each package that needs a node on this
+// machine, client_only.go then replaces the files that have the tag !clientonly.
+//
+// The tests of this package drive the whole command line, and most of them run the built binary.
 package cli

@@ -7,6 +7,11 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/apply"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/exit"
+	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/model/action"
 	"github.com/selfware/selfware/view"
@@ -25,7 +30,7 @@ func addDryRuns(commands []*cli.Command, prefix string) {
 			if !c.Bool("dry-run") {
 				return realAction(c)
 			}
-			return withClient(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
+			return connect.WithClient(func(c *cli.Context, cl *client.Client) error { return dryRun(c, cl, operation) })(c)
 		}
 	}
 }
@@ -34,22 +39,22 @@ func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 	a := view.Action{Operation: operation, Group: c.Bool("group"), Rolling: c.Bool("rolling"), AtOnce: c.Bool("all-at-once"), Force: c.Bool("force")}
 	switch argument := action.Find(operation).Argument; {
 	case c.Bool("outdated"):
-		return usagef("cannot use --dry-run and --outdated at once")
+		return exit.Usagef("cannot use --dry-run and --outdated at once")
 	case argument == action.To:
 		a.To = c.String("to")
 	case argument == action.For:
 		a.For = c.Duration("for").String()
 	case argument == action.Size:
-		a.Size, err = poolSize(c)
+		a.Size, err = flags.PoolSize(c)
 	case argument == action.Version:
-		a.Version, err = revertVersion(c)
+		a.Version, err = apply.RevertVersion(c)
 	}
 	if err != nil {
 		return err
 	}
 	targets := []string{c.Args().First()}
 	if strings.HasSuffix(c.Command.ArgsUsage, "...") {
-		targets = uniqueArgs(c)
+		targets = flags.UniqueArgs(c)
 	}
 	for _, target := range targets {
 		a.Target = target
@@ -57,7 +62,7 @@ func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 		if err != nil {
 			return err
 		}
-		show.Preview(c.App.Writer, p, outputStyle())
+		show.Preview(c.App.Writer, p, console.Style())
 	}
 	return nil
 }

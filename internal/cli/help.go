@@ -15,8 +15,6 @@ const (
 	programName = "selfware-node"
 	// helpWidth is the column at which the lists in help are wrapped.
 	helpWidth = 100
-	// needsLinux is the description of a command that this build lacks.
-	needsLinux = "(needs Linux)"
 )
 
 // commandGroup is a heading in help and in the reference page, with the commands that are listed under it.
@@ -77,8 +75,8 @@ func groupRows(app *cli.App, groups []commandGroup) (rows []helpRow) {
 	for _, group := range groups {
 		var names []string
 		for _, name := range group.commands {
-			if app.Command(name).Usage == needsLinux {
-				name += " " + needsLinux
+			if c := app.Command(name); c.SkipFlagParsing { // this build lacks the command, and its Usage says why
+				name += " " + c.Usage
 			}
 			names = append(names, name)
 		}

@@ -24,7 +24,7 @@ func forEachCommand(parent string, commands []*cli.Command, visit func(path stri
 // runWithoutActions parses a command line as the program does, and returns the output and the path of
 // the command that would have run.
 func runWithoutActions(words []string) (out, ran string, err error) {
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	var text strings.Builder
 	app.Writer = &text
 	forEachCommand("", app.Commands, func(path string, c *cli.Command) {
@@ -51,7 +51,7 @@ func TestEveryCommandIsInOneGroup(t *testing.T) {
 	for _, group := range commandGroups {
 		grouped = append(grouped, group.commands...)
 	}
-	for _, c := range newApp(nil).VisibleCommands() {
+	for _, c := range newApp(nil, sourceVersion).VisibleCommands() {
 		visible = append(visible, c.Name)
 	}
 	slices.Sort(grouped)
@@ -77,7 +77,7 @@ func TestHelpIsShortAndNamesEveryCommand(t *testing.T) {
 	if len(lines) > 50 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 100 }) {
 		t.Errorf("the help does not fit in 50 lines of 100 columns:\n%s", text)
 	}
-	for _, c := range newApp(nil).VisibleCommands() {
+	for _, c := range newApp(nil, sourceVersion).VisibleCommands() {
 		isDescribed := strings.Contains(text, "\n   "+c.Name+"  ")
 		isListed := regexp.MustCompile(`[ ,] ` + c.Name + `[,\n]`).MatchString(text)
 		if !isDescribed && (!isListed || slices.Contains([]string{"dev", "init", "join", "nodes"}, c.Name)) {
@@ -94,7 +94,7 @@ func TestHelpNamesTheFlagForLogins(t *testing.T) {
 
 func TestEveryCommandHasAnExample(t *testing.T) {
 	leaves := make(map[string]bool)
-	forEachCommand("", newApp(nil).Commands, func(path string, c *cli.Command) {
+	forEachCommand("", newApp(nil, sourceVersion).Commands, func(path string, c *cli.Command) {
 		leaves[path] = c.Action != nil
 		_, examples, _ := strings.Cut(helpOf(t, path), "\nExamples:\n   # ")
 		if !strings.Contains(examples, "\n   "+programName+" "+path) {
@@ -130,12 +130,12 @@ func TestExamplesParse(t *testing.T) {
 func TestHints(t *testing.T) {
 	for _, h := range hints {
 		for typed := range strings.SplitSeq(h.typed, ", ") {
-			_, err := reorderArgs(newApp(nil), strings.Fields(programName+" "+typed+" shop"))
+			_, err := reorderArgs(newApp(nil, sourceVersion), strings.Fields(programName+" "+typed+" shop"))
 			checkUsage(t, err, "\n"+h.advice)
 		}
 	}
 	for command, advice := range argumentHints {
-		_, err := reorderArgs(newApp(nil), []string{programName, command, "shop"})
+		_, err := reorderArgs(newApp(nil, sourceVersion), []string{programName, command, "shop"})
 		checkUsage(t, err, "\n"+advice)
 	}
 }
@@ -143,7 +143,7 @@ func TestHints(t *testing.T) {
 // TestFlagNamesAreConsistent: --timeout limits how long a command waits, --wait is a switch, and --since
 // takes a time. Other spellings must be hidden.
 func TestFlagNamesAreConsistent(t *testing.T) {
-	forEachCommand("", newApp(nil).Commands, func(path string, c *cli.Command) {
+	forEachCommand("", newApp(nil, sourceVersion).Commands, func(path string, c *cli.Command) {
 		visible := make(map[string]cli.Flag)
 		for _, f := range c.VisibleFlags() {
 			for _, name := range f.Names() {
@@ -169,7 +169,7 @@ func TestFlagNamesAreConsistent(t *testing.T) {
 
 // TestHiddenFlagsStayHidden: old spellings are accepted, but help, completion and suggestions omit them.
 func TestHiddenFlagsStayHidden(t *testing.T) {
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	app.Setup()
 	forEachCommand("", app.Commands, func(path string, c *cli.Command) {
 		for _, f := range c.Flags {

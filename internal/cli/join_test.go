@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -22,10 +23,10 @@ func TestJoinLimitsWaitForTokenFile(t *testing.T) {
 		flags, want string
 		code        int
 	}{
-		{"--token-file empty --timeout 300ms", "empty is still empty after 300ms", exitFailed},
-		{"--token-file empty --timeout 0", "empty is empty", exitFailed},
-		{"--token-file missing --timeout 300ms", "missing did not appear within 300ms", exitFailed},
-		{"--token-file missing --timeout 0", "missing does not exist", exitFailed},
+		{"--token-file empty --timeout 300ms", "empty is still empty after 300ms", exit.Failed},
+		{"--token-file empty --timeout 0", "empty is empty", exit.Failed},
+		{"--token-file missing --timeout 300ms", "missing did not appear within 300ms", exit.Failed},
+		{"--token-file missing --timeout 0", "missing does not exist", exit.Failed},
 	} {
 		r := runBinary(t, dir, "", strings.Fields("join 127.0.0.1:9 --data d "+test.flags)...)
 		if r.code != test.code || !strings.Contains(r.err, test.want) {
@@ -50,7 +51,7 @@ func TestMemberStartsDespiteTokenFileOfAnotherCluster(t *testing.T) {
 	c.Stop(member)
 	join := []string{"join", "127.0.0.1:9", "--data", member.Dir}
 	for _, flags := range [][]string{{"--token", strings.TrimSpace(string(token))}, {"--token-file", file, "--no-run"}} {
-		if r := runBinary(t, dir, "", append(join, flags...)...); r.code != exitFailed || !strings.Contains(r.err, "use another --data") {
+		if r := runBinary(t, dir, "", append(join, flags...)...); r.code != exit.Failed || !strings.Contains(r.err, "use another --data") {
 			t.Errorf("%q: exit code %d\n%s", flags, r.code, r.err)
 		}
 	}

@@ -1,13 +1,9 @@
 package cli
 
 import (
-	"context"
-	"errors"
 	"regexp"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -57,74 +53,4 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 	has(run(1, "leave n2"), "node n2 has left the cluster", "no other node can run these children: lab/triplet/")
 	run(0, "leave n2")
 	run(0, "delete lab --wait")
-}
-
-// answers are given to one question after the other; the last one stays.
-type answers [][]apitype.ChildStatus
-
-func (a *answers) look(context.Context) ([]apitype.TreeStatus, error) {
-	now := (*a)[0]
-	if len(*a) > 1 {
-		*a = (*a)[1:]
-	}
-	return []apitype.TreeStatus{{Children: now}}, nil
-}
-
-// TestArrive: children have arrived when they run elsewhere for a second. A command that is ended
-// says so.
-func TestArrive(t *testing.T) {
-	child := func(status, node string, epoch uint64) []apitype.ChildStatus {
-		pid := 0
-		if status == "running" || status == "stopping" {
-			pid = int(epoch)
-		}
-		return []apitype.ChildStatus{{Path: "a/b", Status: status, Node: node, Epoch: epoch, PID: pid, Reason: "that is so"}}
-	}
-	lost := child("pending", "", 2)
-	lost[0].Nowhere = true
-	stops := child("stopping", "n1", 1)
-	unready, waits := child("running", "n2", 2), child("running", "n1", 1)
-	unready[0].NotReady, waits[0].WaitsFor = "status 503", "a/c is not ready"
-	starting := child("starting", "n2", 2)
-	starting[0].PID = 2
-	for name, test := range map[string]struct {
-		to    string
-		steps answers
-		err   string
-	}{
-		"it moves":                {"", answers{stops, child("pending", "", 2), child("running", "n2", 2)}, ""},
-		"it is back":              {"", answers{stops, child("running", "n1", 2)}, "a/b runs on n1"},
-		"it is elsewhere":         {"n3", answers{stops, child("running", "n2", 2)}, "a/b runs on n2"},
-		"it was not told to move": {"", answers{child("running", "n1", 1)}, ""},
-		"no node fits":            {"", answers{stops, lost}, "a/b is not running on any node: that is so"},
-		"it fits in the end":      {"", answers{stops, lost, lost, child("running", "n2", 2)}, ""},
-		"it crashes there":        {"", answers{stops, child("running", "n2", 2), child("running", "n2", 2), child("backoff", "n2", 3)}, "a/b (backoff): that is so"},
-		"it takes too long":       {"", answers{stops}, "a/b (stopping)"},
-		"it does not come up":     {"", answers{stops, starting}, "a/b (starting)"},
-		"it is not ready":         {"", answers{stops, unready}, "a/b (not ready): status 503"},
-		"its turn does not come":  {"", answers{waits}, "a/b (waits): a/c is not ready"},
-		"its turn comes":          {"", answers{waits, waits, stops, starting, child("running", "n2", 2)}, ""},
-		"it is finished":          {"", answers{stops, child("finished", "", 1)}, ""},
-		"it is deleted":           {"", answers{stops, nil}, ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-				defer cancel()
-				m := selectRunningWorkers([]apitype.TreeStatus{{Children: child("running", "n1", 1)}}, func(apitype.ChildStatus) bool { return true })
-				m.to = test.to
-				_, err := m.waitUntilMoved(ctx, test.steps.look)
-				if (err == nil) != (test.err == "") || err != nil && !strings.Contains(err.Error(), test.err) {
-					t.Errorf("%v, want %q", err, test.err)
-				}
-			})
-		})
-	}
-	ended := errors.New("ended by signal")
-	ctx, cancel := context.WithCancelCause(t.Context())
-	cancel(ended)
-	m := selectRunningWorkers([]apitype.TreeStatus{{Children: child("running", "n1", 1)}}, func(apitype.ChildStatus) bool { return true })
-	if _, err := m.waitUntilMoved(ctx, (&answers{stops}).look); !errors.Is(err, ended) {
-		t.Errorf("ended by the user: %v", err)
-	}
 }

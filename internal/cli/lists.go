@@ -6,6 +6,10 @@ import (
 	"strings"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/flags"
 )
 
 // This file makes every command that prints a list accept the words list and ls.
@@ -16,12 +20,10 @@ var listingCommands = []string{"nodes", "volumes", "urls"}
 // listingCommandsWithArgument print a list without an argument. Their argument may be a tree with the name list or ls.
 var listingCommandsWithArgument = []string{"tree", "ports"}
 
-func isListWord(word string) bool { return word == "list" || word == "ls" }
-
 // isRedundantListWord reports whether word only says what the command at path does anyway.
 func isRedundantListWord(path []string, word string) bool {
 	command := strings.Join(path, " ")
-	return isListWord(word) && (slices.Contains(listingCommands, command) || command == "volumes backups") // a volume's name has a slash
+	return flags.IsListWord(word) && (slices.Contains(listingCommands, command) || command == "volumes backups") // a volume's name has a slash
 }
 
 // acceptListWords makes ls an alias of each subcommand list. It also makes listingCommandsWithArgument run again without
@@ -39,8 +41,8 @@ func acceptListWords(commands []*cli.Command) {
 		}
 		cmd.Action = func(c *cli.Context) error {
 			err := action(c)
-			if isListWord(c.Args().First()) && !c.Bool("file") && errors.As(err, new(notFoundError)) {
-				return runWithArguments(c, action, nil)
+			if flags.IsListWord(c.Args().First()) && !c.Bool("file") && errors.As(err, new(connect.NotFoundError)) {
+				return childpath.RunWithArguments(c, action, nil)
 			}
 			return err
 		}

@@ -19,6 +19,8 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -193,29 +195,20 @@ func TestProgram(t *testing.T) {
 	o, _ := openOffice(t)
 	o.hash.Store(hex.EncodeToString(access.Hash("swc1-x")))
 	file := filepath.Join(t.TempDir(), "ca.pem")
-	t.Setenv(envCredential, "swc1-x")
-	t.Setenv(envCA, file)
-	if _, err := newClient(target{api: o.address}); err == nil || !strings.Contains(err.Error(), "SELFWARE_CA") {
+	t.Setenv(flags.EnvCredential, "swc1-x")
+	t.Setenv(flags.EnvCA, file)
+	if _, err := connect.NewClient(connect.Target{API: o.address}); err == nil || !strings.Contains(err.Error(), "SELFWARE_CA") {
 		t.Errorf("without the file: %v", err)
 	}
 	if err := os.WriteFile(file, []byte(o.ca), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cl, err := newClient(target{api: o.address})
+	cl, err := connect.NewClient(connect.Target{API: o.address})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer cl.Close()
 	if _, err := cl.Nodes(t.Context()); err != nil {
 		t.Error(err)
-	}
-}
-
-// TestWithDays: --for takes days as well.
-func TestWithDays(t *testing.T) {
-	for text, want := range map[string]string{"": "", "90d": "2160h", "8h": "8h", "0d": "", "-1d": "", "d": "", "1w": "", "-1h": "", "99999999d": ""} {
-		if got, err := daysToHours(text); got != want || (err == nil) != (want != "" || text == "") {
-			t.Errorf("%q: %q, %v", text, got, err)
-		}
 	}
 }

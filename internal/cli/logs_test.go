@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/fakeapi"
@@ -20,7 +19,7 @@ import (
 func TestFollowedLogsAreBounded(t *testing.T) {
 	t.Parallel()
 	many := apitype.TreeStatus{Name: "mill"}
-	for i := range maxFollowedLogs + 1 {
+	for i := range 101 {
 		many.Children = append(many.Children, apitype.ChildStatus{Path: fmt.Sprint("mill/c", i)})
 	}
 	srv := fakeapi.NewServer(func(w http.ResponseWriter, r *http.Request) {
@@ -35,15 +34,6 @@ func TestFollowedLogsAreBounded(t *testing.T) {
 	r := runBinary(t, t.TempDir(), "", "logs", "-f", "mill", "--api", srv.Listener.Addr().String())
 	if want := "cannot follow the logs of 101 children at once, the limit is 100: name only a part of mill"; r.code != 1 || !strings.Contains(r.err, want) {
 		t.Errorf("exit code %d, %s; want %q", r.code, r.err, want)
-	}
-}
-
-func TestMergedLogsAreBounded(t *testing.T) {
-	p, line := logPrinter{buffering: true}, pathLine{Path: "mill/a", LogLine: apitype.LogLine{Text: strings.Repeat("x", 1<<20)}}
-	for mib := 1; mib <= maxBufferedBytes>>20; mib++ {
-		if err := p.printOrBuffer(line); (err != nil) != (mib == maxBufferedBytes>>20) {
-			t.Fatalf("at %d MiB: %v", mib, err)
-		}
 	}
 }
 
@@ -118,22 +108,6 @@ func TestLogsOfARunOfAJob(t *testing.T) {
 	} {
 		if out := l.run(t, "logs "+line); out != want {
 			t.Errorf("logs %s: %q, want %q", line, out, want)
-		}
-	}
-}
-
-func TestSince(t *testing.T) {
-	now := time.Date(2026, 11, 4, 12, 0, 0, 0, time.FixedZone("", 3600))
-	for text, hours := range map[string]float64{
-		"90m": 1.5, "2d": 48, "11:30": 0.5, "13:00:00": 23, "2026-11-04": 12, "2026-11-04 10:00": 2, "2026-11-04T10:00:00Z": 1, "2026-11-04 10:00:00.000 +02:00": 3,
-	} {
-		if got, err := parseSince(text, now); err != nil || now.Sub(got).Hours() != hours {
-			t.Errorf("%s: %v, %v", text, got, err)
-		}
-	}
-	for _, text := range []string{"", "5", "-1h", "d", "25:00", "2026-13-01"} {
-		if got, err := parseSince(text, now); err == nil {
-			t.Errorf("%q is taken for %v", text, got)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/fakeapi"
 )
 
@@ -116,7 +117,7 @@ func TestCommandSaysThatItWaitsForALeader(t *testing.T) {
 		leaderless(w, r)
 	})
 	defer srv.Close()
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	app.ErrWriter = stderr
 	err := app.RunContext(t.Context(), []string{"selfware-node", "--api", srv.Listener.Addr().String(), "secret", "list"})
 	if err == nil || !strings.Contains(err.Error(), "no leader (waited 10s)") {
@@ -139,7 +140,7 @@ func TestOldNodeWithoutALeaderIsRefusedSoon(t *testing.T) {
 	}))
 	defer srv.Close()
 	r := runBinary(t, ".", "", "secret", "list", "--json", "--api", srv.URL)
-	if r.code != exitFailed || !strings.HasPrefix(r.err, "selfware-node: the node at "+srv.URL+" runs version 0.7, and version 0.9") {
+	if r.code != exit.Failed || !strings.HasPrefix(r.err, "selfware-node: the node at "+srv.URL+" runs version 0.7, and version 0.9") {
 		t.Errorf("got %+v", r)
 	}
 }
@@ -148,7 +149,7 @@ func TestOldNodeWithoutALeaderIsRefusedSoon(t *testing.T) {
 func inProcess(t *testing.T, call string, srv *httptest.Server) (out, errs string, err error) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	app.Writer, app.ErrWriter = &stdout, &stderr
 	args, err := reorderArgs(app, append(append([]string{"selfware-node"}, strings.Fields(call)...), "--api", srv.Listener.Addr().String()))
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/view"
 )
@@ -26,7 +27,7 @@ func TestCheckEndsWithOne(t *testing.T) {
 		})
 		out, _, err := inProcess(t, "status --check", srv)
 		srv.Close()
-		if reportError(io.Discard, err) != o.Act+o.Watch || !strings.Contains(out, "✖ pay has stopped\n    output: \\x1b[2J") {
+		if exit.Report(io.Discard, err) != o.Act+o.Watch || !strings.Contains(out, "✖ pay has stopped\n    output: \\x1b[2J") {
 			t.Errorf("%+v: %v\n%s", o, err, out)
 		}
 	}
@@ -64,7 +65,7 @@ func TestRemediesCanBeTyped(t *testing.T) {
 		}
 		for _, line := range command.FindAllString(string(text), -1) {
 			found++
-			if _, err := reorderArgs(newApp(nil), strings.Fields(line)); err != nil {
+			if _, err := reorderArgs(newApp(nil, sourceVersion), strings.Fields(line)); err != nil {
 				t.Errorf("%s: %v", line, err)
 			}
 		}

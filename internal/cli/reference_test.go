@@ -18,7 +18,7 @@ import (
 
 // TestCommandReference: docs/reference/cli.md lists every command with its flags.
 func TestCommandReference(t *testing.T) {
-	app := newApp(nil)
+	app := newApp(nil, sourceVersion)
 	p := reference.New("Command line", "This page lists every command of `selfware-node` with its flags. `selfware-node COMMAND --help` prints the same text, and always has an example.")
 	p.Add("Flags can come before or after the arguments, as `--name VALUE` or `--name=VALUE`. Everything after `--` is an argument. Arguments in `[ ]` are optional.")
 	p.Add("A `PATH` may be [shortened](nodes.md#short-paths).")
@@ -40,10 +40,8 @@ func TestCommandReference(t *testing.T) {
 	addFlagTable(p, flags.common)
 	p.Add("## Exit codes")
 	var codes [][]string
-	for _, c := range reference.Items(t, "main.go") {
-		if strings.HasPrefix(c.Name, "exit") {
-			codes = append(codes, []string{c.Value, c.Text})
-		}
+	for _, c := range reference.Items(t, "exit/codes.go") {
+		codes = append(codes, []string{c.Value, c.Text})
 	}
 	p.Table([]string{"Code", "Meaning"}, codes)
 	for _, group := range commandGroups {
@@ -202,15 +200,19 @@ func TestSettingsReference(t *testing.T) {
 		"[Labels](../guides/maintenance.md#change-a-nodes-labels) and the [profile](../guides/maintenance.md#change-the-profile) can be changed with a reload. " +
 		"To change another setting, stop the node, which stops its children, edit the file, and run the node again. " +
 		"Leave `format`, `id`, `cluster` and `bootstrap` as they are.")
+	app := newApp(nil, sourceVersion)
+	shared := slices.DeleteFunc(app.Command("init").Flags, func(own cli.Flag) bool {
+		return !slices.ContainsFunc(app.Command("join").Flags, func(f cli.Flag) bool { return f.Names()[0] == own.Names()[0] })
+	})
 	var rows [][]string
 	for _, s := range reference.Items(t, "../../node/settings.go") {
 		if !strings.HasPrefix(s.Name, "Settings.") {
 			continue
 		}
 		flag, usual := "", ""
-		if i := slices.IndexFunc(settingsFlags(), func(f cli.Flag) bool { return f.Names()[0] == strings.TrimSuffix(s.Value, "s") }); i >= 0 {
-			f := settingsFlags()[i].(cli.DocGenerationFlag)
-			flag, usual = "`--"+settingsFlags()[i].Names()[0]+"`", usualOf(f)
+		if i := slices.IndexFunc(shared, func(f cli.Flag) bool { return f.Names()[0] == strings.TrimSuffix(s.Value, "s") }); i >= 0 {
+			f := shared[i].(cli.DocGenerationFlag)
+			flag, usual = "`--"+shared[i].Names()[0]+"`", usualOf(f)
 			if m := defaultText.FindStringSubmatch(f.GetUsage()); m != nil {
 				usual = m[1]
 			}
@@ -231,7 +233,7 @@ func TestSettingsReference(t *testing.T) {
 	p.Table([]string{"File", "Content"}, files)
 	p.Add("Shipped files and volumes are not in the data dir, but in [the store](nodes.md#the-store).")
 	p.Add("## Variables of commands\n\n`selfware-node` reads these environment variables.")
-	variables(t, p, "target.go")
+	variables(t, p, "flags/env.go")
 	p.Add("## Variables of children\n\nA child without an image inherits `PATH`, `HOME`, `LANG`, `TZ` and `USER` from its node, and the variables in `env_inherit`. " +
 		"Every child gets its own `env_file` and `env` ([tree file](tree-file.md#process)). " +
 		"It also receives the variables below, which `env_file` and `env` cannot override. A variable of `env` is left out if its name begins with `SELFWARE_`.")

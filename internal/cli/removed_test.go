@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -17,20 +18,20 @@ import (
 func TestRemovedNode(t *testing.T) {
 	t.Parallel()
 	unit, err := os.ReadFile(filepath.Join(checkout, "deploy", "selfware-node.service"))
-	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exitUsage, exitRemoved, exitBadDataDir)) {
+	if err != nil || !strings.Contains(string(unit), fmt.Sprintf("\nRestartPreventExitStatus=%d %d %d\n", exit.Usage, exit.Removed, exit.BadDataDir)) {
 		t.Errorf("the unit would start a removed node again and again (%v)", err)
 	}
 	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 2})
 	first, second := c.Nodes[0], c.Nodes[1]
 	c.CLI("leave", second.Name, "--data", first.Dir)
-	if code := c.WaitForExit(second); code != exitDone {
+	if code := c.WaitForExit(second); code != exit.Done {
 		t.Errorf("the removed node ended with %d", code)
 	}
 	if r := runBinary(t, ".", "", "status", "--data", second.Dir); !strings.Contains(r.err, "selfware-node join ") || strings.Contains(r.err, "selfware-node run") {
 		t.Errorf("commands do not tell that the node is removed: %s", r.err)
 	}
 	c.Start(second)
-	if code := c.WaitForExit(second); code != exitRemoved {
+	if code := c.WaitForExit(second); code != exit.Removed {
 		t.Fatalf("started again, it ended with %d", code)
 	}
 	log, err := os.ReadFile(c.LogFile(second))

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/node"
 )
 
@@ -59,7 +61,7 @@ func TestWaitFailsIfItsRevisionIsReplaced(t *testing.T) {
 	finish := l.startWaiting(t, labFile("lab", 1), "apply -"+wait)
 	l.apply(t, labFile("lab", 1)) // the same file replaces nothing
 	l.apply(t, labFile("lab", 2))
-	wantFailure(finish(), "revision 1 of lab was replaced by revision 2, which "+currentUserName()+" applied (the other job)")
+	wantFailure(finish(), "revision 1 of lab was replaced by revision 2, which "+console.UserName()+" applied (the other job)")
 
 	finish = l.startWaiting(t, labFile("lab", 3), "apply -"+wait)
 	l.run(t, "rollout revert lab --to 1")
@@ -87,7 +89,7 @@ func TestSettledChangeMustStillBeCurrent(t *testing.T) {
 	for second, want := range map[string]string{
 		labFile("b", 1): "<nil>", labFile("b", 2): "the file of b was replaced", labFile("c", 1): "tree c was deleted",
 	} {
-		if err := checkFilesAreCurrent(t.Context(), cl, []string{labFile("a", 1), second}); !strings.Contains(fmt.Sprint(err), want) {
+		if err := await.CheckFilesAreCurrent(t.Context(), cl, []string{labFile("a", 1), second}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
@@ -101,11 +103,11 @@ func TestSettledChangeMustStillBeCurrent(t *testing.T) {
 	index := set("a/key", "1")
 	set("a/key", "1")
 	set("a/other", "2")
-	if err := checkSecretsAreCurrent(t.Context(), cl, []string{"a/key"}, index); err != nil {
+	if err := await.CheckSecretsAreCurrent(t.Context(), cl, []string{"a/key"}, index); err != nil {
 		t.Errorf("the secret has kept its value: %v", err)
 	}
 	set("a/key", "2")
-	if err := checkSecretsAreCurrent(t.Context(), cl, []string{"a/key"}, index); err == nil {
+	if err := await.CheckSecretsAreCurrent(t.Context(), cl, []string{"a/key"}, index); err == nil {
 		t.Error("a new value of the secret was not noticed")
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -181,7 +182,7 @@ func TestSignalsOfTerminal(t *testing.T) {
 				return string(args) == "sleep\x0020\x00"
 			})
 			person.WriteString("\x03")
-			n.ends(exitFailed, false)
+			n.ends(exit.Failed, false)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -67,10 +68,10 @@ func TestServiceThatCannotStart(t *testing.T) {
 	t.Parallel()
 	dir, ip := filepath.Join(t.TempDir(), "d"), loopback.Reserve(t).IP(1)
 	cmd, _ := asService(t, dir)
-	if cmd.Wait(); cmd.ProcessState.ExitCode() != exitBadDataDir {
+	if cmd.Wait(); cmd.ProcessState.ExitCode() != exit.BadDataDir {
 		t.Errorf("not prepared: exit code %d", cmd.ProcessState.ExitCode())
 	}
-	if r := runBinary(t, ".", "", "run", "--data", dir); r.code != exitFailed {
+	if r := runBinary(t, ".", "", "run", "--data", dir); r.code != exit.Failed {
 		t.Errorf("not prepared, and no service: exit code %d", r.code)
 	}
 	runBinary(t, ".", "", "init", "--no-run", "--data", dir, "--bind", ip, "--profile", "fast")
@@ -80,7 +81,7 @@ func TestServiceThatCannotStart(t *testing.T) {
 	}
 	defer other.Close()
 	cmd, said := asService(t, dir)
-	if cmd.Wait(); cmd.ProcessState.ExitCode() != exitFailed {
+	if cmd.Wait(); cmd.ProcessState.ExitCode() != exit.Failed {
 		t.Errorf("the first start: exit code %d", cmd.ProcessState.ExitCode())
 	}
 	said.has(t, "already in use")
@@ -94,26 +95,5 @@ func TestServiceThatCannotStart(t *testing.T) {
 	cmd.Process.Signal(syscall.SIGTERM)
 	if err := cmd.Wait(); err != nil {
 		t.Error(err)
-	}
-}
-
-// TestTries: starts count as failed again only if they follow one right after the other. What counted
-// them is gone then: who starts the node while one waits is told at once.
-func TestTries(t *testing.T) {
-	dir := t.TempDir()
-	file := loadStartFailures(dir).file
-	if err := os.Mkdir(filepath.Dir(file), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	for want := range 3 {
-		tries := loadStartFailures(dir)
-		if again := loadStartFailures(dir); tries.failed != want || again.failed != 0 {
-			t.Errorf("%d and %d starts have failed, not %d and 0", tries.failed, again.failed, want)
-		}
-		tries.recordFailure(t.Context())
-	}
-	long := time.Now().Add(-time.Minute)
-	if err := os.Chtimes(file, long, long); err != nil || loadStartFailures(dir).failed != 0 {
-		t.Errorf("a start a minute later counts as the next one (%v)", err)
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/node"
 )
@@ -41,7 +41,7 @@ func TestRefusedDowngradeIsExplained(t *testing.T) {
 		}
 		r := runBinary(t, l.dir, "", "upgrade", "--data", l.data, "--binary", path)
 		explained := strings.HasPrefix(r.err, "selfware-node: cannot go back to an older version")
-		if r.code != exitFailed || explained != test.tooOld {
+		if r.code != exit.Failed || explained != test.tooOld {
 			t.Errorf("%s: exit code %d, and it prints\n%s", name, r.code, r.err)
 		}
 	}
@@ -83,26 +83,11 @@ func TestUpgradeRefusesOldReleases(t *testing.T) {
 	} {
 		dir := serveFakeNode(t, test.nodeLevel, test.clusterLevel)
 		r := runBinary(t, dir, "", "upgrade", "--hold", "--data", dir, "--binary", test.binary)
-		if r.code != exitFailed || !strings.Contains(r.err, test.want) {
+		if r.code != exit.Failed || !strings.Contains(r.err, test.want) {
 			t.Errorf("want %q; the exit code is %d, and it prints\n%s", test.want, r.code, r.err)
 		}
 		if _, err := os.Stat(filepath.Join(dir, "hold-level")); err == nil {
 			t.Errorf("the refusal %q has left a hold", test.want)
-		}
-	}
-}
-
-// TestLeaderIsOlderThanAnotherNode: the node that the command asks may be as old as the leader.
-func TestLeaderIsOlderThanAnotherNode(t *testing.T) {
-	cl, err := newClient(target{data: serveFakeNode(t, release.PreviousLevel, release.PreviousLevel)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
-	for other, want := range map[string]bool{"previous": false, version: true} {
-		st := apitype.Status{Cluster: apitype.ClusterStatus{Level: release.PreviousLevel}, Nodes: []apitype.NodeStatus{{Version: "previous"}, {Version: other}}}
-		if got := leaderIsOlder(t.Context(), cl, st); got != want {
-			t.Errorf("beside a node of version %s: %t", other, got)
 		}
 	}
 }

@@ -2,19 +2,45 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
+	"runtime"
 	"runtime/debug"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/flags"
 )
+
+// buildInfo is the output of `version --json`.
+type buildInfo struct {
+	Go      string `json:"go"`
+	Level   int    `json:"level"` // the highest cluster level that the binary supports
+	Version string `json:"version"`
+}
+
+func versionCommand() *cli.Command {
+	return &cli.Command{
+		Name: "version", Usage: "print the version", Flags: []cli.Flag{flags.JSON()},
+		Action: func(c *cli.Context) error {
+			if c.Bool("json") {
+				return console.PrintJSON(c, buildInfo{Go: runtime.Version(), Level: release.Level, Version: c.App.Version})
+			}
+			_, err := fmt.Fprintln(c.App.Writer, c.App.Version)
+			return err
+		},
+	}
+}
 
 // sourceVersion is the version of this source code. scripts/release.sh reads this line.
 const sourceVersion = "0.9.0-dev"
 
-// version is the version that the program reports.
-var version = sourceVersion
-
-func setVersion(linkedVersion, linkedCommit string) {
+// findVersion returns the version that the program reports. Commands read it from c.App.Version.
+func findVersion(linkedVersion, linkedCommit string) string {
 	info, _ := debug.ReadBuildInfo()
-	version = cmp.Or(linkedVersion, versionOfBuild(info, linkedCommit))
+	return cmp.Or(linkedVersion, versionOfBuild(info, linkedCommit))
 }
 
 // pseudoVersion matches the version that Go makes up for a commit without a tag. Its group is the commit.

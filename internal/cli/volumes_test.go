@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -101,7 +102,7 @@ children:
 	})
 	run(0, "volumes import lab/old --replace --node n3", archive)
 	run(0, "leave n3 --stolen --lose lab/old", "", "the data in the volume lab/old is lost", "`selfware-node access ca`", "Secrets that were removed lately")
-	run(0, "events", "", "whose data is given up (by "+currentUserName(), "asked to leave by "+currentUserName())
+	run(0, "events", "", "whose data is given up (by "+console.UserName(), "asked to leave by "+console.UserName())
 	run(0, "leave n3 --lose lab/data --lose nope/x", "", "--lose has removed nothing", "the volume lab/data is on n", `there is no volume "nope/x"`)
 	run(0, "delete lab --wait", "", "the data in the volume lab/data is kept")
 	run(0, "volumes", "", "lab/data", "unused")

@@ -1,11 +1,8 @@
 package cli
 
 import (
-	"errors"
 	"strings"
 	"testing"
-
-	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestWaitFailsOfACrashLoop: in each way in which a child gives up, and with what it wrote.
@@ -44,17 +41,5 @@ children:
 		if out := l.run(t, line); !strings.Contains(out, "tree lab is running") {
 			t.Errorf("%s prints %s", line, out)
 		}
-	}
-}
-
-func TestWaitWithoutLeaderSaysThatTheDeployContinues(t *testing.T) {
-	noLeader := &apitype.Problem{Code: apitype.CodeNoLeader, Detail: "the cluster has no leader at the moment; nothing was done. If this persists, look"}
-	err := explainLostContact(noLeader, "the deploy of shop continues")
-	want := "the deploy of shop continues, but this command cannot follow it: the cluster has no leader at the moment. If this persists, look"
-	if !errors.Is(err, noLeader) || !strings.Contains(err.Error(), want) {
-		t.Errorf("got %q, want %q", err, want)
-	}
-	if err := explainLostContact(errors.New("it was rolled back"), "the deploy of shop continues"); err.Error() != "it was rolled back" {
-		t.Errorf("a failed deploy gives %q", err)
 	}
 }

@@ -37,7 +37,7 @@ func TestReload(t *testing.T) {
 // format of the data dir.
 var broken = sync.OnceValues(func() (programs []string, err error) {
 	for name, change := range map[string]patch.Patch{
-		"fails":  patch.In("internal/cli/keep.go", "\tfd, ok := keeper.Connection()\n", "\tfd, ok := keeper.Connection()\n\tos.Exit(7)\n"),
+		"fails":  patch.In("internal/cli/daemon/keep.go", "\tfd, ok := keeper.Connection()\n", "\tfd, ok := keeper.Connection()\n\tos.Exit(7)\n"),
 		"format": patch.In("node/settings.go", "const Format = 1\n", "const Format = 2\n"),
 	} {
 		dir := filepath.Join(filepath.Dir(binary), name)

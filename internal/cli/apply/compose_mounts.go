@@ -1,0 +1,36 @@
+package apply
+
+import (
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/answers/risk"
+)
+
+// listRisksOfMounts returns what the mounts of the project lose or leave behind.
+func (d *composeDeploy) listRisksOfMounts(plan apitype.Plan) risk.List {
+	risks, warning := d.ListDataLeftBehind(d.c.Context, d.fetchFirstDeploy)
+	if warning != "" {
+		d.printEachWarning([]string{warning})
+	}
+	databases := d.ListRisksOfLoneDatabases()
+	if len(plan.Changes) == 0 { // nothing restarts, so there is nothing to refuse
+		for _, r := range databases {
+			d.printEachWarning([]string{r.String()})
+		}
+		databases = nil
+	}
+	return slices.Concat(risks, d.ListRisksOfLogFolders(), databases)
+}
+
+// fetchFirstDeploy returns when the running tree was first deployed, or the zero time if the cluster no longer knows.
+func (d *composeDeploy) fetchFirstDeploy() time.Time {
+	revisions, _ := d.cl.Versions(d.c.Context, d.Tree.Name) // the deploy itself reports a cluster that does not answer
+	for _, revision := range revisions {
+		if revision.Number == 1 {
+			return revision.AppliedAt
+		}
+	}
+	return time.Time{}
+}

@@ -1,0 +1,171 @@
+package apply
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/dependency"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/exit"
+	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/internal/cli/progress"
+	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/internal/cli/signals"
+	"github.com/selfware/selfware/internal/cli/treefile"
+)
+
+// DeleteCommand returns the command delete.
+func DeleteCommand() *cli.Command {
+	return &cli.Command{
+		Name: "delete", Usage: "stop all children of a tree and remove the tree", ArgsUsage: "TREE...",
+		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.\n" +
+			"   A worker waits for up to 30 s until the workers that depend on it have exited. That time is added to --timeout.\n" +
+			"   A tree's volumes, backups and secrets stay, unless you add --purge. That flag lists them, asks, waits until the\n" +
+			"   tree has stopped, and removes them. It also works for a tree that is already deleted. It never touches a backup\n" +
+			"   repository. Without a terminal, it changes nothing unless you add --yes.",
+		Flags: []cli.Flag{
+			treefile.FileFlag("delete the tree that is defined in"), flags.Wait("wait until all children have stopped"), flags.Timeout(), flags.IfMatch(), flags.Yes(),
+			&cli.BoolFlag{Name: "purge", DisableDefaultText: true, Usage: "also delete the tree's volumes, its backups on nodes and its secrets; implies --wait"},
+		},
+		Action: connect.WithClient(deleteTrees),
+	}
+}
+
+func deleteTrees(c *cli.Context, cl *client.Client) error {
+	if c.IsSet("timeout") && !c.Bool("wait") && !c.Bool("purge") {
+		return exit.Usagef("flag --timeout has no effect without --wait")
+	}
+	names := c.Args().Slice()
+	if c.IsSet("file") {
+		inFiles, _, err := treefile.ReadAll(c)
+		if err != nil {
+			return err
+		}
+		names = append(names, inFiles...)
+	}
+	if err := checkIfMatchHasOneTree(c, names); err != nil {
+		return err
+	}
+	if err := checkAreTreeNames(names); err != nil {
+		return err
+	}
+	if c.Bool("purge") {
+		return purgeTrees(c, cl, names)
+	}
+	if err := confirmDelete(c, cl, names); err != nil {
+		return err
+	}
+	if !c.Bool("wait") {
+		return submitDeleteAndPrint(c, cl, names)
+	}
+	exits, err := await.NewExitCheckForDelete(c.Context, cl, names)
+	if err != nil {
+		return err
+	}
+	if err := submitDeleteAndPrint(c, cl, names); err != nil {
+		return err
+	}
+	if err := waitUntilTreesDeleted(c, cl, names); err != nil {
+		return err
+	}
+	return exits.ConfirmExits(c.Context, "the delete")
+}
+
+func submitDeleteAndPrint(c *cli.Context, cl *client.Client, names []string) error {
+	done, err := submitDelete(c, cl, names)
+	if err == nil {
+		fmt.Fprintln(c.App.Writer, done.Message)
+	}
+	return err
+}
+
+func submitDelete(c *cli.Context, cl *client.Client, names []string) (apitype.Done, error) {
+	if len(names) > 1 {
+		return noteNoneChanged(cl.DeleteAll(c.Context, names))
+	}
+	return cl.If(c.String("if-match")).Delete(c.Context, names[0])
+}
+
+// waitUntilTreesDeleted waits until the trees are gone, for at most --timeout. If a worker waits for its clients, that time
+// is added.
+func waitUntilTreesDeleted(c *cli.Context, cl *client.Client, names []string) error {
+	began, timeout := time.Now(), c.Duration("timeout")
+	if await.HasWaitForClients(c.Context, cl, names) {
+		timeout = max(timeout, timeout+dependency.MaxStopWait) // the sum may overflow
+	}
+	ctx, cancel := context.WithTimeout(c.Context, timeout-time.Since(began))
+	defer cancel()
+	for _, name := range names {
+		if err := waitUntilTreeDeleted(ctx, c, cl, name, timeout); err != nil {
+			return signals.ExplainInterrupt(c, err, "tree "+name+" is still being deleted", "`selfware-node status` shows what is left")
+		}
+	}
+	return nil
+}
+
+// checkAreTreeNames refuses the path of a child, and says what to use instead.
+func checkAreTreeNames(names []string) error {
+	for _, name := range names {
+		treeName, child, _ := strings.Cut(name, "/")
+		if treeName != "" && child != "" {
+			return fmt.Errorf("cannot delete %s: delete takes a whole tree, not a child\n`%s` stops the child, and `%s` restarts it\nto remove the child, take it out of the tree file and apply the file",
+				show.Clean(name), show.Clean(cmdline.Format("stop", name)), show.Clean(cmdline.Format("restart", name)))
+		}
+	}
+	return nil
+}
+
+// confirmDelete tells a person what will stop, and asks for confirmation.
+func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
+	if !console.ShouldPrompt(c) {
+		return nil
+	}
+	running := 0
+	for _, name := range names {
+		t, err := cl.Tree(c.Context, name)
+		if err != nil {
+			return err
+		}
+		for _, ch := range t.Children {
+			if await.IsRunningWorker(ch) {
+				running++
+			}
+		}
+	}
+	return console.Confirm(c, fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
+}
+
+// waitUntilTreeDeleted waits until a tree that is being deleted is gone. timeout is the limit that ctx has.
+func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client, name string, timeout time.Duration) error {
+	waiting := progress.Begin(ctx, "tree "+name+" to stop")
+	defer waiting.End()
+	for {
+		t, err := cl.Tree(ctx, name)
+		if connect.IsNotFound(err) {
+			fmt.Fprintf(c.App.Writer, "tree %s is gone\n", name)
+			return nil
+		}
+		if err != nil && ctx.Err() == nil {
+			return err
+		}
+		left := 0
+		for _, ch := range t.Children {
+			left += min(ch.PID, 1)
+		}
+		waiting.For(fmt.Sprintf("tree %s to stop (processes left: %d)", name, left))
+		if !wait.Sleep(ctx, 200*time.Millisecond) {
+			return fmt.Errorf("timed out after %v waiting for tree %s to stop:%s", timeout, name, show.Unsettled(t))
+		}
+	}
+}

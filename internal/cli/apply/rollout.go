@@ -1,0 +1,156 @@
+package apply
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/exit"
+	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/tree"
+)
+
+// RolloutCommand returns the command rollout.
+func RolloutCommand() *cli.Command {
+	subcommand := func(verb tree.RolloutVerb, usage, description string, flags ...cli.Flag) *cli.Command {
+		return &cli.Command{
+			Name: string(verb), Usage: usage, ArgsUsage: "TREE", Description: description, Flags: flags,
+			Action: connect.WithClient(func(c *cli.Context, cl *client.Client) error { return controlRollout(c, cl, verb) }),
+		}
+	}
+	return &cli.Command{
+		Name: "rollout", Usage: "pause, resume or roll back a tree's rolling update, or list and compare its revisions",
+		Subcommands: []*cli.Command{
+			subcommand(tree.RolloutPause, "pause a rolling update until you resume it", ""),
+			subcommand(tree.RolloutResume, "continue a rolling update that was paused, waits after its canary, or has halted after a failure", "",
+				flags.Wait("wait until the update is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()),
+			subcommand(tree.RolloutRevert, "roll back the last update, or go back to an earlier revision with --to",
+				"   Without --to, this rolls back the last update, whether it is in progress, has halted or has finished.\n"+
+					"   If the current revision is already a rollback, or the update to the previous revision never finished,\n"+
+					"   look up a revision with `rollout history` and give its number to --to.",
+				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `NUMBER`", DefaultText: "the revision before the last update"},
+				flags.Wait("wait until the rollback is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()),
+			{
+				Name: "history", Usage: "list the recent revisions of a tree file, and what changed in each", ArgsUsage: "TREE",
+				Flags: []cli.Flag{flags.JSON()}, Action: connect.WithClient(showTreeHistory),
+			},
+			{
+				Name: "diff", Usage: "show the differences between two revisions of a tree file", ArgsUsage: "TREE [FROM] [TO]",
+				Description: "   FROM and TO are revision numbers, as in `rollout history`. TO defaults to the current revision,\n" +
+					"   and FROM to the previous revision.",
+				Flags: []cli.Flag{flags.JSON()}, Action: connect.WithClient(showRevisionDiff),
+			},
+			{
+				Name: "prune", Usage: "give up the old revisions of a tree, to make room", ArgsUsage: "TREE",
+				Description: "   You can no longer roll back to them. The current revision stays, and so does\n" +
+					"   the last earlier revision whose update has finished. Nothing restarts.",
+				Action: connect.WithClient(pruneRevisions),
+			},
+		},
+	}
+}
+
+func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) error {
+	name := c.Args().First()
+	version, err := RevertVersion(c)
+	if err != nil {
+		return err
+	}
+	stable, err := await.StableForIfWaiting(c)
+	if err != nil {
+		return err
+	}
+	var done apitype.Done
+	if version > 0 {
+		done, err = cl.RevertTo(c.Context, name, version)
+	} else {
+		done, err = cl.Rollout(c.Context, verb, name)
+	}
+	isRollback := verb == tree.RolloutRevert
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	if !c.Bool("wait") {
+		return nil
+	}
+	return await.Settled(c, cl, await.Change{
+		Index: done.Index, StableFor: stable, Revisions: await.Revisions{name: done.Revision},
+		IsRollback: isRollback && version == 0, Revision: done.Revision,
+	}, name)
+}
+
+func showTreeHistory(c *cli.Context, cl *client.Client) error {
+	all, err := cl.Versions(c.Context, c.Args().First())
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return console.PrintJSON(c, all)
+	}
+	show.Versions(c.App.Writer, all, console.Style())
+	if len(all) > 1 {
+		// This names no revision, because the previous one may be the one that was just rolled back.
+		column := "version"
+		if console.Style().Person {
+			column = "revision"
+		}
+		revert := cmdline.FormatWithFlags("rollout revert", []string{c.Args().First()}, "--to="+strings.ToUpper(column))
+		fmt.Fprintf(c.App.ErrWriter, "to roll back, choose a %s above: %s\n", column, revert)
+	}
+	return nil
+}
+
+func showRevisionDiff(c *cli.Context, cl *client.Client) error {
+	var revisions [2]int
+	for i, arg := range c.Args().Tail() {
+		n, err := strconv.Atoi(arg)
+		if err != nil || n < 1 {
+			return exit.Usagef("cannot use %q as a revision: give a number from `%s`", arg, cmdline.Format("rollout history", c.Args().First()))
+		}
+		revisions[i] = n
+	}
+	diff, err := cl.Diff(c.Context, c.Args().First(), revisions[0], revisions[1])
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return console.PrintJSON(c, diff)
+	}
+	show.RevisionDiff(c.App.Writer, diff, console.Style())
+	return nil
+}
+
+func pruneRevisions(c *cli.Context, cl *client.Client) error {
+	name := c.Args().First()
+	dropped, err := upload.Remote{Client: cl, Tree: name}.Prune(c.Context)
+	if err != nil {
+		return err
+	}
+	if len(dropped) == 0 {
+		fmt.Fprintf(c.App.Writer, "%s has no old revision whose files could be deleted.\n", name)
+		return nil
+	}
+	const format = "Gave up %s of %s. The files are deleted when a deploy needs the room, or in an hour.\n"
+	fmt.Fprintf(c.App.Writer, format, textutil.Count(len(dropped), "old revision", "old revisions"), name)
+	return nil
+}
+
+// RevertVersion returns the value of --to, or 0 if the flag is not given.
+func RevertVersion(c *cli.Context) (int, error) {
+	if c.IsSet("to") && c.Int("to") < 1 {
+		return 0, exit.Usagef("cannot use --to %d: revisions are numbered from 1; `rollout history` lists them", c.Int("to"))
+	}
+	return c.Int("to"), nil
+}

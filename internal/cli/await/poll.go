@@ -1,0 +1,74 @@
+package await
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/cli/show"
+)
+
+// HasWaitForClients reports whether a worker of the deleted trees has not been signalled yet, because its clients must exit first.
+func HasWaitForClients(ctx context.Context, cl *client.Client, names []string) bool {
+	waits := func(ch apitype.ChildStatus) bool { return ch.Status == "stopping" && ch.WaitsFor != "" }
+	return slices.ContainsFunc(names, func(name string) bool {
+		t, _ := cl.Tree(ctx, name) // waitUntilTreeDeleted asks again, and reports the error
+		return slices.ContainsFunc(t.Children, waits)
+	})
+}
+
+// statusClient is the part of *client.Client that reads the status.
+type statusClient interface {
+	Status(context.Context) (apitype.Status, error)
+}
+
+// NewTreeFetcher returns a function that reads the status of all trees.
+func NewTreeFetcher(cl statusClient) func(context.Context) ([]apitype.TreeStatus, error) {
+	return func(ctx context.Context) ([]apitype.TreeStatus, error) {
+		st, err := cl.Status(ctx)
+		return st.Trees, err
+	}
+}
+
+// TurnsTimeout is how long a command waits by default for workers that take turns.
+const TurnsTimeout = 10 * time.Minute
+
+const (
+	// PollInterval is the pause between two requests of a command that waits.
+	PollInterval = 200 * time.Millisecond
+	// StablePolls is how many polls in a row must find the children unchanged, so that a child that
+	// crashes right after its start does not count as running.
+	StablePolls = 5
+)
+
+// IsReady reports whether a worker has started and passes its readiness check.
+func IsReady(ch apitype.ChildStatus) bool { return ch.Status == "running" && ch.NotReady == "" }
+
+// DescribeUnready says what a worker that moves or restarts is waiting for.
+func DescribeUnready(ch apitype.ChildStatus) string {
+	state, why := ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" ")
+	switch {
+	case ch.WaitsFor != "":
+		state, why = "waits", ch.WaitsFor
+	case ch.NotReady != "":
+		state, why = "not ready", ch.NotReady
+	case ch.Status == "running":
+		why = "it must stay ready for min_ready"
+	}
+	return show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, state, why))
+}
+
+// IsRunningWorker reports whether a child is a worker with a process. Jobs and extra instances do not count.
+func IsRunningWorker(ch apitype.ChildStatus) bool {
+	return !ch.Supervisor && ch.Job == nil && !ch.Extra && ch.PID != 0
+}
+
+// IsUserOf reports whether the worker at path runs and moves with a volume.
+func IsUserOf(v apitype.Volume, path string) bool {
+	return path == v.User || slices.ContainsFunc(v.MovesWith(), func(child string) bool { return paths.IsWithin(path, child) })
+}

@@ -1,0 +1,57 @@
+package control
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/internal/cli/show"
+)
+
+// InstancesCommand returns the command instances.
+func InstancesCommand() *cli.Command {
+	return &cli.Command{
+		Name: "instances", Usage: "add, remove and list the instances of a named pool",
+		Description: "   A pool with named: true runs one instance for each name. The names are not in the tree file, so\n" +
+			"   deploys and rollbacks keep them. A command changes all its names or none, and can safely be repeated.",
+		Subcommands: []*cli.Command{
+			changeInstancesCommand("add", "start an instance for each name that the pool lacks", "wait until these instances are ready and stay up", (*client.Client).AddInstances),
+			changeInstancesCommand("remove", "stop and remove instances; their volumes are kept", "wait until these instances have exited", (*client.Client).RemoveInstances),
+			{Name: "list", Usage: "print the names, one per line", ArgsUsage: "PATH", Action: connect.WithClient(listInstances)},
+		},
+	}
+}
+
+// instancesChange is AddInstances or RemoveInstances of a client.
+type instancesChange func(cl *client.Client, ctx context.Context, path string, names ...string) (apitype.Done, error)
+
+func changeInstancesCommand(name, usage, waitUsage string, change instancesChange) *cli.Command {
+	return &cli.Command{
+		Name: name, Usage: usage, ArgsUsage: "PATH NAME...",
+		Flags: []cli.Flag{flags.Wait(waitUsage), flags.ChildrenTimeout(), await.StableForFlag()},
+		Action: func(c *cli.Context) error {
+			pool, names := c.Args().First(), c.Args().Tail()
+			var paths []string
+			for _, name := range names {
+				paths = append(paths, pool+"/"+name)
+			}
+			return await.SendAndWait(c, paths, connect.WithClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
+				return change(cl, ctx, pool, names...)
+			}))
+		},
+	}
+}
+
+func listInstances(c *cli.Context, cl *client.Client) error {
+	names, err := cl.Instances(c.Context, c.Args().First())
+	for _, name := range names {
+		fmt.Fprintln(c.App.Writer, show.Clean(name))
+	}
+	return err
+}

@@ -1,0 +1,118 @@
+package control
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/view"
+)
+
+// StartCommand returns the command start.
+func StartCommand() *cli.Command {
+	return verbCommand("start", "start children that are stopped, have failed or have finished",
+		flags.Wait("wait until the children are ready and stay up; exit with code 1 if one of them fails or reaches its restart limit"), flags.ChildrenTimeout(), await.StableForFlag())
+}
+
+// StopCommand returns the command stop.
+func StopCommand() *cli.Command {
+	return verbCommand("stop", "stop children until you start them again",
+		flags.Wait("wait until their processes have exited; the time for which a worker waits for its clients is added to --timeout"), flags.ChildrenTimeout())
+}
+
+// verbCommand returns a command that sends the operation with its name for each path.
+func verbCommand(name, usage string, own ...cli.Flag) *cli.Command {
+	return &cli.Command{
+		Name: name, Usage: usage, ArgsUsage: "PATH...", Flags: own,
+		Description: "   PATH is a child, a supervisor or a tree. If you give several paths, all of them are checked first.\n" +
+			"   The command does not wait for one path before it goes on to the next.",
+		Action: func(c *cli.Context) error {
+			return await.SendAndWait(c, flags.UniqueArgs(c), func(c *cli.Context) error { return sendVerbToAll(c, name) })
+		},
+	}
+}
+
+func sendVerbToAll(c *cli.Context, verb string) error {
+	paths := flags.UniqueArgs(c)
+	if len(paths) > 1 {
+		check := connect.WithClient(func(c *cli.Context, cl *client.Client) error { return checkPaths(c, cl, verb, paths) })
+		if err := check(c); err != nil {
+			return fmt.Errorf("%w\nnothing was changed", err)
+		}
+	}
+	for i, path := range paths {
+		send := connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
+			return SendVerb(ctx, c, cl, verb, path)
+		})
+		if err := send(c); err != nil {
+			if rest := paths[i+1:]; len(rest) > 0 {
+				return fmt.Errorf("%w\nnot tried: %s", err, console.ShortList(rest))
+			}
+			return err
+		}
+	}
+	return nil
+}
+
+// checkPaths returns an error if a path does not exist, or if a dry run of the operation is refused. A path
+// below an earlier path gets no dry run, because the earlier operation changes what is allowed for it.
+func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) error {
+	for i, path := range paths {
+		if _, err := cl.Why(c.Context, path); err != nil {
+			return err
+		}
+		if slices.ContainsFunc(paths[:i], func(earlier string) bool { return strings.HasPrefix(path, earlier+"/") }) {
+			continue
+		}
+		_, err := cl.DryRun(c.Context, view.Action{Operation: verb, Target: path, Group: c.Bool("group")})
+		if connect.IsRefused(err) { // other errors only mean that there is no dry run
+			return err
+		}
+	}
+	return nil
+}
+
+// SendVerb sends an operation such as "restart" for a path. With --group the
+// operation also covers the path's siblings.
+func SendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path string) (apitype.Done, error) {
+	if c.Bool("rolling") || c.Bool("all-at-once") {
+		return cl.Restart(ctx, apitype.Ask{Path: path, Group: c.Bool("group"), Rolling: c.Bool("rolling"), AtOnce: c.Bool("all-at-once")})
+	}
+	if c.Bool("group") {
+		return cl.VerbGroup(ctx, verb, path, c.String("to"))
+	}
+	return cl.Verb(ctx, verb, path, c.String("to"))
+}
+
+// ScaleCommand returns the command scale.
+func ScaleCommand() *cli.Command {
+	return &cli.Command{
+		Name: "scale", Usage: "change the number of instances of a worker or a pool", ArgsUsage: "PATH SIZE",
+		Description: "   New instances start, or the instances with the highest numbers stop. The others keep running.\n" +
+			"   A worker without replicas keeps serving until one of its new instances is ready.\n" +
+			"   The new size lasts until you change the key replicas or size in the tree file. Other changes to the file keep it.",
+		Flags: []cli.Flag{
+			flags.Wait("wait until the removed instances have exited, or until all instances are ready and stay up"), flags.ChildrenTimeout(), await.StableForFlag(),
+		},
+		Action: func(c *cli.Context) error {
+			return await.SendAndWait(c, []string{c.Args().First()}, connect.WithClientPrintingResult(scalePool))
+		},
+	}
+}
+
+func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
+	size, err := flags.PoolSize(c)
+	if err != nil {
+		return apitype.Done{}, err
+	}
+	return cl.Scale(ctx, c.Args().First(), size)
+}
