@@ -207,7 +207,7 @@ func problems(t *testing.T, p *reference.Page) {
 		}
 	}
 	var rows [][]string
-	for _, c := range reference.Items(t, "apitype/problem.go") {
+	for _, c := range reference.Items(t, "../../../api/apitype/problem.go") {
 		if strings.HasPrefix(c.Name, "Code") {
 			if len(statuses[c.Name]) == 0 {
 				t.Errorf("the source has no status for %s", c.Name)
