@@ -40,7 +40,7 @@ func (t *Tree) Dependency(path string) tree.Dependency {
 	}
 	d.Begun, d.Failed = n.startEpoch(), n.down == tree.PhaseFailed
 	if l := &n.life; n.isWorker() {
-		d.Failed = l.Phase == tree.PhaseFailed || l.Phase == tree.PhaseStopping && l.Then == tree.PhaseFailed
+		d.Failed = l.phaseAfterStop() == tree.PhaseFailed
 		if !l.isRestarting() {
 			d.Alone = l.Alone
 		}
@@ -83,7 +83,9 @@ func (t *Tree) Ending() bool { return t.root.ending > 0 }
 
 // WaitsFor lists the paths that the tree comes after and that are not up. No child of the tree starts
 // until the list is empty.
-func (t *Tree) WaitsFor() []string {
+func (t *Tree) WaitsFor() []string { return t.listNotUp() }
+
+func (t *Tree) listNotUp() []string {
 	var paths []string
 	for _, path := range t.spec.After {
 		if d, ok := findDependency(t.deps, path); !ok || !d.Up {
@@ -103,8 +105,21 @@ func findDependency(deps []tree.Dependency, path string) (tree.Dependency, bool)
 
 // onDependencyStates stores the new state of the dependencies. The first report about a path restarts nothing.
 func (t *Tree) onDependencyStates(in tree.Depend) error {
-	var deps []tree.Dependency
-	var cause tree.Cause
+	deps, cause := t.mergeDependencies(in)
+	if slices.Equal(deps, t.deps) {
+		return tree.ErrStale
+	}
+	t.extendUpdateDeadlines()
+	t.setDependencies(deps)
+	t.markChanged(t.root)
+	if cause.Kind != "" {
+		t.restartWithDependency(cause)
+	}
+	return nil
+}
+
+// mergeDependencies returns the state of the dependencies after an input. cause is set if one has restarted or failed.
+func (t *Tree) mergeDependencies(in tree.Depend) (deps []tree.Dependency, cause tree.Cause) {
 	for _, path := range t.spec.After {
 		was, known := findDependency(t.deps, path)
 		now, told := findDependency(in.On, path)
@@ -121,29 +136,29 @@ func (t *Tree) onDependencyStates(in tree.Depend) error {
 		}
 		deps = append(deps, now)
 	}
-	if slices.Equal(deps, t.deps) {
-		return tree.ErrStale
-	}
-	t.extendUpdateDeadlines()
-	t.deps = deps
-	t.markChanged(t.root)
-	t.updateStartsBlocked()
-	if cause.Kind != "" {
-		t.restartWithDependency(cause)
-	}
-	return nil
+	return deps, cause
 }
 
 // dropRemovedDependencies drops the dependencies that an edit has removed from the spec.
 func (t *Tree) dropRemovedDependencies() {
-	t.deps = slices.DeleteFunc(slices.Clone(t.deps), func(d tree.Dependency) bool { return !slices.Contains(t.spec.After, d.Path) })
+	t.setDependencies(slices.DeleteFunc(slices.Clone(t.deps), func(d tree.Dependency) bool { return !slices.Contains(t.spec.After, d.Path) }))
+}
+
+func (t *Tree) setDependencies(deps []tree.Dependency) {
+	t.deps = deps
 	t.updateStartsBlocked()
 }
 
-// updateStartsBlocked sets t.startsBlocked: no child may start while a dependency of the tree is not up.
+// markWaiting is called when the whole tree is about to start. If it must wait, nothing has started.
+func (t *Tree) markWaiting() { t.nothingStarted = t.startsBlocked }
+
+// markStarted notes that a child runs, even if the tree must wait.
+func (t *Tree) markStarted() { t.nothingStarted = false }
+
+// updateStartsBlocked sets startsBlocked: no child may start while a dependency of the tree is not up.
 func (t *Tree) updateStartsBlocked() {
 	t.unblockAll()
-	t.startsBlocked = len(t.WaitsFor()) > 0
+	t.startsBlocked = len(t.listNotUp()) > 0
 	if !t.startsBlocked {
 		t.nothingStarted = false
 	}
@@ -162,7 +177,7 @@ func (t *Tree) restartWithDependency(cause tree.Cause) {
 	}
 	t.failed = false
 	t.restartSupervisor(t.root, startOptions{stay: true, reason: string(tree.CauseDependency)}, cause)
-	t.nothingStarted = t.startsBlocked
+	t.markWaiting()
 }
 
 // onDependentsChanged stores which paths other trees come after, and for which of these paths the other trees have

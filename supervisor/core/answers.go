@@ -25,7 +25,7 @@ func (t *Tree) chooseBaseline(measured *site.Baseline) *site.Baseline {
 // resetCheckedAnswers must be called when a rollout has been started or replaced.
 func (t *Tree) resetCheckedAnswers() {
 	t.checkedAnswers = nil
-	if t.Baseline() != nil {
+	if t.rollout != nil && t.rollout.Baseline != nil {
 		t.checkedAnswers = new(0)
 	}
 }

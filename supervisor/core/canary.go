@@ -50,7 +50,7 @@ func (p *schedule) haltAfterCanaries() {
 	if t.rollout == nil || t.rollout.Phase != tree.RolloutUpdating || !slices.ContainsFunc(t.rolloutGroups, t.hasAllCanaries) {
 		return
 	}
-	order, conditions := t.currentUpdateOrder(), conditionSearch{t: t}
+	order, conditions := t.currentUpdateOrder(), t.newSearch()
 	canProceed := func(n *node) bool {
 		hasStarted := n.watch != nil && n.life.mayHaveProcess()
 		return !n.isUpdateBlocked() && (hasStarted || !order.holdsBack(n)) && !conditions.holdsBack(n)
@@ -61,7 +61,7 @@ func (p *schedule) haltAfterCanaries() {
 		}
 	}
 	p.add(func() {
-		t.haltRollout(tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(t.rollout.By))}, newMessage("canaries"))
+		t.haltRollout(updateCause(t.rollout.By), newMessage("canaries"))
 		t.rollout.Paused = pausedForCanaries
 	})
 }

@@ -41,7 +41,7 @@ func (t *Tree) MirrorAfterUpdate(path, volume string) int64 {
 func (t *Tree) onReleaseUpdates(in tree.ReleaseUpdates) error {
 	err := tree.ErrStale
 	for _, path := range in.Paths {
-		if t.WaitsForEarlyCopy(path) {
+		if n := t.byPath[path]; n != nil && t.waitsForEarlyCopy(n) {
 			t.rollout.Released, err = append(slices.Clip(t.rollout.Released), path), nil
 			t.markChanged(t.root)
 		}

@@ -41,6 +41,12 @@ func (t *Tree) invalidateDigest(n *node) {
 	}
 }
 
+// invalidateSpecs notes that the spec, a previous spec or the members may have changed.
+func (t *Tree) invalidateSpecs() { t.digests.specs = Digest{} }
+
+// invalidateRest notes that the State may have changed outside its specs and its Nodes.
+func (t *Tree) invalidateRest() { t.digests.rest = Digest{} }
+
 // includeInDigest is for a child that joins the tree without a call of sumChildDigests.
 func (t *Tree) includeInDigest(n *node) {
 	n.digest, n.outdated = Digest{}, false
@@ -105,7 +111,8 @@ func (t *Tree) Recheck(part int) bool {
 		return false
 	}
 	if part == 0 {
-		t.digests.specs, t.digests.rest = Digest{}, Digest{}
+		t.invalidateSpecs()
+		t.invalidateRest()
 	}
 	if numbered := t.size - t.named.countInstances(); part >= numbered {
 		t.invalidateDigest(t.named.instanceAt(part - numbered))

@@ -23,7 +23,7 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	t.members = sh.Members
 	base := t.spec
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Base: &base, Policies: updatePolicies(sh.WithScaledWorkers(in.Spec).Expand())}
-	r.BaseRevision = t.Version()
+	r.BaseRevision = t.currentNumber()
 	if old := t.rollout; old.isActive() && old.Base != nil {
 		r.Base, r.BaseRevision, r.Stopped = old.Base, old.BaseRevision, old.Stopped
 	}
@@ -47,7 +47,7 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	t.recordFailing(r, r.Base)
 	t.saveVersionForEdit(&in)
 	t.retryExtras()
-	t.applySpec(in.Spec, restored, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
+	t.applySpec(in.Spec, restored, nil, updateCause(in.By), r)
 	return nil
 }
 
@@ -87,20 +87,18 @@ func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause 
 	for _, n := range protected {
 		t.setSpared(n, n.life.Phase == tree.PhaseStopping)
 	}
-	e.startRollout(wasFailed)
+	t.startRollout(cause, wasFailed)
 	t.resetCheckedAnswers()
 }
 
 // rebuildNodes makes the nodes of the tree match a spec and a shape. It starts nothing: call
 // startAddedAndChanged on the result for that.
 func (t *Tree) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, failed *node) *edit {
-	old := t.byPath
-	e := &edit{t: t, old: old, cause: cause, failed: failed}
-	t.spec, t.scaled, t.members, t.extras = spec, sh.Scaled, sh.Members, nil
-	if len(sh.Extra) > 0 {
-		t.extras = sh.Extra
-	}
-	t.byPath, t.leaving = make(map[string]*node, len(old)), nil
+	e := t.newEdit(cause)
+	e.failed = failed
+	t.spec = spec
+	t.setShape(sh)
+	t.byPath, t.leaving = make(map[string]*node, len(e.old)), nil
 	t.root.strategy, t.root.exclusive, t.root.autoShutdown = spec.Strategy, spec.Exclusive, spec.AutoShutdown
 	t.root.setRestartPolicy(spec.RestartPolicy)
 	t.byPath[t.root.path] = t.root
@@ -150,13 +148,15 @@ type edit struct {
 	fixedSupervisors []*node // supervisors that had given up and have a new spec (exhausted.go)
 	newForms         []*node // children that have a new form (forms.go)
 	keepStopped      []*node // children with a new form that an operator had stopped
-	jobs             []*node // jobs with a new program or placement
+	changedJobs      []*node // jobs with a new program or placement
 	instancesToggled []*node // supervisors whose children become instances, or stop being instances
 	// triesUpdate gives added instances the newest spec. Otherwise they get provenSpec, the outline of the spec
 	// before the rollout, which is computed when it is first needed.
 	triesUpdate bool
 	provenSpec  *tree.Spec
 }
+
+func (t *Tree) newEdit(cause tree.Cause) *edit { return &edit{t: t, old: t.byPath, cause: cause} }
 
 // change is a worker that must restart because of an edit.
 type change struct {
@@ -276,10 +276,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 	leaving := n.parent == nil // it had been removed from the spec, and is back
 	moves := n.home != home    // a different node has the instance's name now
 	fits := !moves && samePlacement(n.spec, c)
-	over := n.life.Phase // its phase, or the phase after its stop
-	if over == tree.PhaseStopping {
-		over = n.life.Then
-	}
+	over := n.life.phaseAfterStop()
 	revive := c.RestartType == tree.Permanent && (over == tree.PhaseFinished || over == tree.PhaseFailed) &&
 		!sameRestartRules(e.t.withoutRetryMax(n.spec), e.t.withoutRetryMax(c)) // without such a change, the rule or exit request that ended it still applies
 	now := leaving || revive || moves || n == e.failed || slices.Contains(e.instancesToggled, n.parent)

@@ -29,7 +29,7 @@ func (t *Tree) hasDeployRules() bool {
 
 // isCorrecting reports whether the rollout is a correction.
 func (t *Tree) isCorrecting() bool {
-	return t.compose.IsProject && t.compose.FirstDeploy == firstDeployUnfinished && t.RollbackSpec() != nil
+	return t.compose.IsProject && t.compose.FirstDeploy == firstDeployUnfinished && t.rollbackSpec() != nil
 }
 
 // isCorrectionWorthRollback reports whether a correction that has failed has changed a service that worked before it. It is
@@ -85,10 +85,10 @@ func (t *Tree) trackFirstDeploy(minReady time.Duration) {
 
 // isFirstDeployUnfinished reports whether an essential service has never started, or does not work with the first spec.
 func (t *Tree) isFirstDeployUnfinished(minReady time.Duration) bool {
-	hasReturned := t.compose.FirstDeploy == firstDeployUnfinished && t.origin != nil && t.origin.Rollback
-	hasFirstSpec := t.Version() == 1 || hasReturned
+	hasReturned := t.compose.FirstDeploy == firstDeployUnfinished && t.isRollback()
+	hasFirstSpec := t.currentNumber() == 1 || hasReturned
 	return slices.ContainsFunc(t.root.workersInSubtree(), func(n *node) bool {
-		switch base := t.RollbackSpec(); {
+		switch base := t.rollbackSpec(); {
 		case !t.isEssential(n):
 			return false
 		case base != nil: // tracking began during this update, which may have added n

@@ -81,10 +81,7 @@ func (t *Tree) markOutgoing(n *node) {
 // inheritFromOldForm copies the history, the pause and an operator's stop from the old form of a child
 // to its new form n.
 func (e *edit) inheritFromOldForm(n, old *node) {
-	if old.dirty { // Tree.changed lists each path once
-		old.dirty = false
-		e.t.changed = slices.DeleteFunc(e.t.changed, func(x *node) bool { return x == old })
-	}
+	e.t.unmarkChanged(old) // the changes list each path once
 	n.pause = old.pause
 	n.history = old.history
 	stopped := old.down == tree.PhaseStopped || old.isWorker() && old.life.isStoppedByOperator()

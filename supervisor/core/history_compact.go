@@ -74,7 +74,7 @@ func (v *compactDecision) toDecision(path string) tree.Decision {
 func (t *Tree) addToCompactHistory(n *node, v compactDecision) {
 	o := &t.compactHistories[n.ord]
 	if o.later == nil {
-		o.later, t.library.spareRing = t.library.spareRing, nil
+		o.later, t.spareRing = t.spareRing, nil
 		if o.later == nil {
 			o.later = new(decisionRing)
 		}
@@ -85,6 +85,21 @@ func (t *Tree) addToCompactHistory(n *node, v compactDecision) {
 	} else {
 		r.kept[r.oldest] = v
 		r.oldest = (r.oldest + 1) % HistoryLimit
+	}
+}
+
+// addCompactHistory makes room for the history of a node with a new ord.
+func (t *Tree) addCompactHistory() {
+	if t.compactHistories != nil {
+		t.compactHistories = append(t.compactHistories, compactHistory{})
+	}
+}
+
+// dropCompactHistory empties the history of a dropped node, and keeps its memory for the next history.
+func (t *Tree) dropCompactHistory(n *node) {
+	if t.compactHistories != nil {
+		t.spareRing = t.compactHistories[n.ord].later
+		t.compactHistories[n.ord] = compactHistory{}
 	}
 }
 

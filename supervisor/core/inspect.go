@@ -75,11 +75,7 @@ func (c Inspected) Phase() tree.Phase {
 
 // Wanted reports whether the child is a worker that runs or should run.
 func (c Inspected) Wanted() bool {
-	phase := c.n.life.Phase
-	if phase == tree.PhaseStopping {
-		phase = c.n.life.Then
-	}
-	switch phase {
+	switch c.n.life.phaseAfterStop() {
 	case tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled, phaseRemoved:
 		return false
 	}
@@ -98,7 +94,7 @@ func (c Inspected) Spec() *tree.ChildSpec { return c.n.spec }
 
 // Pool returns, for an instance, the path of the child that it is an instance of. For any other child it
 // returns the child's own path.
-func (c Inspected) Pool() string { return cmp.Or(c.n.instanceParentPath(), c.n.path) }
+func (c Inspected) Pool() string { return c.n.pathInSpec() }
 
 // Since returns when a worker entered its phase.
 func (c Inspected) Since() time.Duration { return c.n.life.Since }

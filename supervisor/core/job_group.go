@@ -93,7 +93,7 @@ func (e *edit) updateJob(n *node, c *tree.ChildSpec, home string) {
 		if j.hasRunInProgress() && n.life.mayHaveProcess() && j.Attempt.Program == nil {
 			j.Attempt.Program = was.Program
 		}
-		e.jobs = append(e.jobs, n)
+		e.changedJobs = append(e.changedJobs, n)
 	}
 }
 
@@ -102,7 +102,7 @@ func (t *Tree) newJob() *jobState { return &jobState{Timer: tree.Timer{Version: 
 // reviseUnstartedRuns handles the runs that have not started, for jobs with a new program or placement.
 // It cancels runs with arguments, because these were authorized for the previous program.
 func (e *edit) reviseUnstartedRuns() {
-	for _, n := range e.jobs {
+	for _, n := range e.changedJobs {
 		e.t.cancelUnstartedRuns(n, newMessage("job.changed"), func(run tree.JobRun) bool { return len(run.Args) > 0 })
 		if l := n.life; l.isRestarting() || l.Phase == tree.PhaseStarting && !l.Released {
 			e.t.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore}) // its node may not fit any more

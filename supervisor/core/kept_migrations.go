@@ -10,7 +10,9 @@ import "github.com/selfware/selfware/tree"
 
 // RunningMigrations returns the migrations of a Compose project that may have a process, including those that the spec no
 // longer has.
-func (t *Tree) RunningMigrations() (workers []Inspected) {
+func (t *Tree) RunningMigrations() (workers []Inspected) { return t.runningMigrations() }
+
+func (t *Tree) runningMigrations() (workers []Inspected) {
 	for _, m := range t.compose.Migrations {
 		if n := t.workerOf(m); n != nil {
 			workers = append(workers, Inspected{n})
@@ -53,7 +55,7 @@ func (t *Tree) unstrandLife(n *node) {
 // endStrandedForOperator ends the stranded lives that an operator has asked to stop, without waiting for their nodes. Any
 // other stop, such as the restart of a group, waits.
 func (t *Tree) endStrandedForOperator(in tree.Input) {
-	for _, c := range t.RunningMigrations() {
+	for _, c := range t.runningMigrations() {
 		n, l := c.n, &c.n.life
 		isStopping := l.Stranded && l.Phase == tree.PhaseStopping
 		if isStopping && (l.isEndedByOperator() || n.isEndedBy(in)) {

@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -34,16 +35,16 @@ func (t *Tree) holdsUpNobody(n *node) bool {
 	if !t.wasFailing(n) || t.goesBack() {
 		return t.wasFailing(n)
 	}
-	now := schedule{t: t, now: t.at.Time}
-	holdsUpInstances := n.hasStandIns() && now.hasWorkingInstanceWaiting(n.parent)
+	hasReached := func(at time.Duration) bool { return at <= t.at.Time }
+	holdsUpInstances := n.hasStandIns() && t.hasWorkingInstanceWaiting(n.parent, hasReached)
 	return !holdsUpInstances && !t.mustFinish(n) && !t.isNamedByUpdate(n)
 }
 
 // hasWorkingInstanceWaiting reports whether an instance of child works, and waits for its update. It gets no turn while another
 // instance is down (admission.go).
-func (p *schedule) hasWorkingInstanceWaiting(child *node) bool {
+func (t *Tree) hasWorkingInstanceWaiting(child *node, hasReached func(time.Duration) bool) bool {
 	return slices.ContainsFunc(child.children, func(y *node) bool {
-		return y.nextSpec != nil && y.life.isServing() && (!p.t.wasFailing(y) || p.hasReached(p.t.steadyAt(y)))
+		return y.nextSpec != nil && y.life.isServing() && (!t.wasFailing(y) || hasReached(t.steadyAt(y)))
 	})
 }
 
@@ -120,7 +121,7 @@ func (t *Tree) leaveBehind(n *node, why text) {
 	w := t.rolloutGroupOf(n)
 	w.updating = slices.DeleteFunc(w.updating, func(y *node) bool { return y == n })
 	t.completeChildUpdate(n)
-	t.recordDecision(n, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(t.rollout.By))}, why)
+	t.recordDecision(n, tree.VerdictUpdate, updateCause(t.rollout.By), why)
 }
 
 // leaveExcusedBehind ends the trials that a rollback does not need.

@@ -67,7 +67,7 @@ func (l Local) TakeChanged() iter.Seq[*Child] {
 }
 
 // IsSettled reports whether no worker is starting or stopping, apart from those that are being removed.
-func (l Local) IsSettled() bool { return l.root.unsettled <= l.library.retiredUnsettled }
+func (l Local) IsSettled() bool { return l.root.unsettled <= l.retiredUnsettled }
 
 // IsBatchStopping reports whether a life that the step with epoch e has ordered to stop is still stopping.
 func (l Local) IsBatchStopping(e tree.Epoch) bool { return l.stopping[batch{l.root, e}] > 0 }

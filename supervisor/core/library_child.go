@@ -106,7 +106,7 @@ func (c *Child) SetOwesRun(owes bool) { c.owesRun = owes }
 func (c *Child) IsStillNeeded() bool {
 	l := &c.life
 	// If its supervisor has given up, it runs when that supervisor starts again.
-	hasFailed := l.Phase == tree.PhaseFailed || l.Phase == tree.PhaseStopping && l.Then == tree.PhaseFailed
+	hasFailed := l.phaseAfterStop() == tree.PhaseFailed
 	// An unheeded worker stays until the resume, when its supervisor may end with it.
 	return c.owesRun && (!l.isAtRest() || hasFailed) || l.Unheeded
 }

@@ -26,18 +26,6 @@ type LocalRetire struct{ tree.Stop }
 // LocalDrop takes a child out of the tree. None of its workers may be starting, running or stopping.
 type LocalDrop struct{ tree.Stop }
 
-// libraryEdits is the state of a tree for these inputs.
-type libraryEdits struct {
-	// plainSpecs has a spec for each restart type. The added workers that have no other setting share it.
-	plainSpecs []*tree.ChildSpec
-	// freeSlots are the values of node.ord that dropped nodes had.
-	freeSlots []int
-	// spareRing is the memory of the history of the node that was dropped last. The next history reuses it.
-	spareRing *decisionRing
-	// retiredUnsettled is how much the retired workers add to node.unsettled of the root.
-	retiredUnsettled int
-}
-
 func (t *Tree) onAdd(in *LocalAdd) error {
 	s, err := t.findBelowRunningSupervisors(in.Path)
 	if err != nil {
@@ -75,7 +63,7 @@ func (t *Tree) onAdd(in *LocalAdd) error {
 func (t *Tree) specForAddedChild(s *node, c *tree.ChildSpec) (spec *tree.ChildSpec, size int, err error) {
 	isPlain := isPlainWorkerSpec(c)
 	if isPlain && tree.ValidID(c.ID) && s.countAncestors() < tree.MaxDepth {
-		for _, shared := range t.library.plainSpecs {
+		for _, shared := range t.plainSpecs {
 			if shared.RestartType == c.RestartType {
 				return shared, 1, nil
 			}
@@ -87,7 +75,7 @@ func (t *Tree) specForAddedChild(s *node, c *tree.ChildSpec) (spec *tree.ChildSp
 	}
 	spec = &tree.Shape{}.Outline(own).Children[0]
 	if isPlain {
-		t.library.plainSpecs = append(t.library.plainSpecs, spec)
+		t.plainSpecs = append(t.plainSpecs, spec)
 	}
 	return spec, own.Size(), nil
 }
@@ -112,13 +100,11 @@ func (t *Tree) specWithOnlyChildren(s *node, children []tree.ChildSpec) tree.Spe
 // takeSlot returns the ord for an added node: the ord of a dropped node, or else a new one.
 func (t *Tree) takeSlot() (ord int) {
 	t.size++
-	if free := t.library.freeSlots; len(free) > 0 {
-		ord, t.library.freeSlots = free[len(free)-1], free[:len(free)-1]
+	if free := t.freeSlots; len(free) > 0 {
+		ord, t.freeSlots = free[len(free)-1], free[:len(free)-1]
 		return ord
 	}
-	if t.compactHistories != nil {
-		t.compactHistories = append(t.compactHistories, compactHistory{})
-	}
+	t.addCompactHistory()
 	return t.size - 1
 }
 
@@ -130,7 +116,7 @@ func (t *Tree) onRetire(in LocalRetire) error {
 	t.stopNodes(n, operatorCause(in.By))
 	n.walk(func(x *node) {
 		if x.isWorker() && !x.retired {
-			t.library.retiredUnsettled += x.unsettled
+			t.retiredUnsettled += x.unsettled
 		}
 		x.retired = true
 	})
@@ -158,11 +144,8 @@ func (t *Tree) dropSubtree(n *node, cause tree.Cause) {
 	if n.isWorker() && !t.rootDecisionsOnly { // the history goes with the node, so the decision is only for readers
 		t.recordDecision(n, tree.VerdictRemove, cause, newMessage("leaves"))
 	}
-	if t.compactHistories != nil {
-		t.library.spareRing = t.compactHistories[n.ord].later
-		t.compactHistories[n.ord] = compactHistory{}
-	}
+	t.dropCompactHistory(n)
 	delete(t.byPath, n.path)
 	t.size--
-	t.library.freeSlots = append(t.library.freeSlots, n.ord)
+	t.freeSlots = append(t.freeSlots, n.ord)
 }

@@ -82,7 +82,7 @@ func TestRetiredChildStaysStoppedUntilItIsDropped(t *testing.T) {
 	l.expectWorkers("a=starting z=running")
 	l.step(l.newAddInput("shop", "s"))
 	l.expectWorkers("a=starting z=running s=starting")
-	if got, want := len(l.short.compactHistories), l.short.size+len(l.short.library.freeSlots); got != want {
+	if got, want := len(l.short.compactHistories), l.short.size+len(l.short.freeSlots); got != want {
 		t.Errorf("%d histories are kept, want %d", got, want)
 	}
 }

@@ -90,8 +90,8 @@ func (t *Tree) compareWithRebuilt(rebuilt *Tree) error {
 		return fmt.Errorf("the nodes are\n%+v, not\n%+v", got, want)
 	case t.size != rebuilt.size || len(t.retrying) != len(rebuilt.retrying):
 		return fmt.Errorf("%d of %d nodes are retrying, not %d of %d", len(t.retrying), t.size, len(rebuilt.retrying), rebuilt.size)
-	case t.library.retiredUnsettled != retiredUnsettled:
-		return fmt.Errorf("%d retired workers are unsettled, not %d", t.library.retiredUnsettled, retiredUnsettled)
+	case t.retiredUnsettled != retiredUnsettled:
+		return fmt.Errorf("%d retired workers are unsettled, not %d", t.retiredUnsettled, retiredUnsettled)
 	case !reflect.ValueOf(*gap).IsZero():
 		return fmt.Errorf("the gap was changed: %+v", *gap)
 	}
@@ -187,7 +187,7 @@ func TestEditsInPlaceEqualRebuilding(t *testing.T) {
 				ours.byPath[n.path].owesRun = n.owesRun
 			}
 			gaps.Add(ours.root.gaps)
-			reused.Add(len(ours.library.freeSlots))
+			reused.Add(len(ours.freeSlots))
 		}
 		if got, want := ours.Children(), rebuilt.Children(); !reflect.DeepEqual(got, want) {
 			t.Fatalf("series %d: the children are\n%+v, not\n%+v", series, got, want)

@@ -2,6 +2,7 @@ package core
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -82,7 +83,7 @@ func (t *Tree) addToCounters(n *node, unsettled, ending, notUp int) {
 		return
 	}
 	if n.retired {
-		t.library.retiredUnsettled += unsettled
+		t.retiredUnsettled += unsettled
 	}
 	for x := n; x != nil; x = x.parent {
 		x.unsettled += unsettled
@@ -154,6 +155,14 @@ func (t *Tree) markChanged(n *node) {
 	if !n.dirty {
 		n.dirty = true
 		t.changed = append(t.changed, n)
+	}
+}
+
+// unmarkChanged takes n off the list of changed children.
+func (t *Tree) unmarkChanged(n *node) {
+	if n.dirty {
+		n.dirty = false
+		t.changed = slices.DeleteFunc(t.changed, func(x *node) bool { return x == n })
 	}
 }
 
@@ -304,7 +313,7 @@ func (t *Tree) releaseOrders() {
 	}
 	t.holdBackAdded()
 	t.updateClientWaits()
-	conditions, predecessors := conditionSearch{t: t}, predecessorSearch{t: t}
+	conditions, predecessors := t.newSearch(), predecessorSearch{t: t}
 	for _, n := range t.orderQueue {
 		n.inOrderQueue = false
 		switch l := &n.life; {

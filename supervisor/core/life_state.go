@@ -126,6 +126,14 @@ func (l *life) isRestarting() bool {
 	return l.Phase == tree.PhaseStopping && l.Then == tree.PhasePending
 }
 
+// phaseAfterStop returns the phase that follows if the life is stopping, and otherwise its phase.
+func (l *life) phaseAfterStop() tree.Phase {
+	if l.Phase == tree.PhaseStopping {
+		return l.Then
+	}
+	return l.Phase
+}
+
 // isStoppedByOperator reports whether an operator has stopped the life. It may still be stopping.
 func (l *life) isStoppedByOperator() bool {
 	return l.Phase == tree.PhaseStopped || l.Phase == tree.PhaseStopping && l.Then == tree.PhaseStopped

@@ -45,4 +45,9 @@ func operatorCause(who string) tree.Cause {
 	return tree.Cause{Kind: tree.CauseOperator, Detail: string(plainText(who))}
 }
 
+// updateCause returns the cause of a decision that follows from an update. by names who began the update.
+func updateCause(by string) tree.Cause {
+	return tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(by))}
+}
+
 func describeRequester(by, why string) text { return message.Asked(plainText(by), plainText(why)) }

@@ -42,7 +42,7 @@ func (t *Tree) findAwaitedMigration() *node {
 			return t.findProtector(n)
 		}
 		if n.hasHeldStart() && t.rollout.Phase == tree.RolloutReverting { // it returns to a first deploy that is still migrating
-			if y := (&conditionSearch{t: t}).findUnmet(n).worker; y != nil && t.isProtected(y) {
+			if y := t.newSearch().findUnmet(n).worker; y != nil && t.isProtected(y) {
 				return t.findProtector(y)
 			}
 		}
@@ -107,5 +107,5 @@ func (t *Tree) addMigrationWait(s *tree.RolloutStatus) {
 // isOvertakenByRollback reports whether a rollback goes on with the children that start after y, although y still waits for a
 // migration. It does not if y is a migration that the rollback will run.
 func (t *Tree) isOvertakenByRollback(y *node) bool {
-	return t.origin != nil && t.origin.Rollback && t.isProtected(y) && (!t.mustFinish(y) || t.hasPostponedSkip(y))
+	return t.isRollback() && t.isProtected(y) && (!t.mustFinish(y) || t.hasPostponedSkip(y))
 }

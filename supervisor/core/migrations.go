@@ -53,7 +53,7 @@ func (t *Tree) recordMigrations() {
 	if !t.compose.IsProject {
 		return
 	}
-	for _, child := range slices.SortedFunc(maps.Keys(t.startOrder.mustFinish), compareStartOrder) {
+	for _, child := range slices.SortedFunc(maps.Keys(t.startOrder.finishers), compareStartOrder) {
 		for _, n := range child.workersInSubtree() {
 			if n.life.orderedAction() == tree.Run && t.indexOfMigration(n) < 0 {
 				run := migrationRun{Ref: tree.Ref{Path: n.path, Epoch: n.life.Epoch}, Revision: t.revisionOf(n), Needs: t.dependenciesOf(n)}
@@ -67,11 +67,11 @@ func (t *Tree) recordMigrations() {
 func (t *Tree) recordSuccesses() {
 	before := t.compose.Succeeded
 	t.compose.Succeeded = nil
-	if !t.hasDeployRules() || len(t.startOrder.mustFinish) == 0 {
+	if !t.hasDeployRules() || len(t.startOrder.finishers) == 0 {
 		return
 	}
 	succeeded := make(map[string]*tree.Program)
-	for child := range t.startOrder.mustFinish { // order-free: a map is filled
+	for child := range t.startOrder.finishers { // order-free: a map is filled
 		for _, n := range child.workersInSubtree() {
 			if n.life.hasFinished() {
 				succeeded[n.path] = n.spec.Program
@@ -127,7 +127,7 @@ func (t *Tree) isProtected(n *node) bool { return t.findProtector(n) != nil }
 // findEarlierMigration returns a migration of an earlier revision beside which n must not start, or nil.
 func (t *Tree) findEarlierMigration(n *node) *node {
 	for _, m := range t.compose.Migrations {
-		if y := t.workerOf(m); y != nil && y != n && m.Revision != t.Version() && t.mustFinish(n) {
+		if y := t.workerOf(m); y != nil && y != n && m.Revision != t.currentNumber() && t.mustFinish(n) {
 			return y
 		}
 	}
@@ -148,7 +148,7 @@ func (t *Tree) yieldsToDependency(n *node) bool {
 	if !t.hasDeployRules() || !t.mustFinish(n) {
 		return false
 	}
-	y := (&conditionSearch{t: t}).search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
+	y := t.newSearch().search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
 	return y != nil && (y.watch != nil || n.watch == nil && t.rollout.isProgressing())
 }
 
@@ -252,9 +252,8 @@ func (t *Tree) forgetEndedMigrations() {
 
 // skipEndedMigration completes the rollback of n. It cancels a restart that this Step may have decided.
 func (t *Tree) skipEndedMigration(n *node) {
-	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
-	e := edit{t: t, cause: tree.Cause{Kind: tree.CauseRevert}}
-	e.skipWorker(n, n.life.isStoppedByOperator())
+	n.takeNextSpec()
+	t.newEdit(tree.Cause{Kind: tree.CauseRevert}).skipWorker(n, n.life.isStoppedByOperator())
 	t.rollout.Done++
 	t.recountRollout()
 }
@@ -262,11 +261,15 @@ func (t *Tree) skipEndedMigration(n *node) {
 // noteLateFinish corrects Version.Finished if n is a migration that finishes after its revision was replaced. A rollback to
 // that revision then skips n.
 func (t *Tree) noteLateFinish(n *node, ev *tree.ChildEvent) {
-	if t.indexOfMigration(n) < 0 || n.life.Halted || !n.classifyEnd(ev).finished {
-		return
+	if t.indexOfMigration(n) >= 0 && !n.life.Halted && n.classifyEnd(ev).finished {
+		t.markFinished(n)
 	}
+}
+
+// markFinished adds n to Version.Finished of each previous revision that has its program.
+func (t *Tree) markFinished(n *node) {
 	t.versions = slices.Clone(t.versions)
-	t.digests.specs = Digest{}
+	t.invalidateSpecs()
 	for i, v := range t.versions {
 		if c, _ := childAt(v.Spec, n.pathInSpec()); c != nil && c.Program != nil && t.sameProgramExceptSecrets(n.spec.Program, c.Program) {
 			finished := make(map[string]bool)

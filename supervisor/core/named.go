@@ -104,7 +104,9 @@ func (p *namedPools) instanceAt(index int) *node {
 
 // CountNamesAboveMax returns how many children the tree would have in addition to the size of a spec, because its pools
 // keep their names when max is lowered.
-func (t *Tree) CountNamesAboveMax(spec *tree.Spec) (count int) {
+func (t *Tree) CountNamesAboveMax(spec *tree.Spec) (count int) { return t.countNamesAboveMax(spec) }
+
+func (t *Tree) countNamesAboveMax(spec *tree.Spec) (count int) {
 	for _, s := range t.named.pools {
 		if c, _ := childAt(*spec, s.path); c.IsNamedPool() {
 			count += max(0, len(s.children)-c.Pool.Max)
@@ -120,7 +122,7 @@ func (t *Tree) validateKeepsNames(spec *tree.Spec, nodes int) error {
 			return refusalError("names.in-use", text(s.path), numberText(len(s.children)))
 		}
 	}
-	if above := t.CountNamesAboveMax(spec); above > 0 && spec.SizeOn(nodes)+above > tree.MaxChildren {
+	if above := t.countNamesAboveMax(spec); above > 0 && spec.SizeOn(nodes)+above > tree.MaxChildren {
 		return refusalError("names.no-room", text(spec.Name), numberText(above), numberText(tree.MaxChildren))
 	}
 	return nil
@@ -135,7 +137,7 @@ func (t *Tree) onChangeNames(in tree.ChangeNames) error {
 	if err != nil || len(add)+len(remove) == 0 {
 		return err
 	}
-	e := &edit{t: t, old: t.byPath, cause: operatorCause(in.By)}
+	e := t.newEdit(operatorCause(in.By))
 	for _, name := range slices.Backward(remove) {
 		e.removeNamed(t.byPath[s.path+"/"+name])
 	}

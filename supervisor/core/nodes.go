@@ -47,12 +47,14 @@ func checkSizeOnNodes(spec *tree.Spec, nodes int) error {
 }
 
 // FollowsNodes reports whether the tree needs a Nodes input when the nodes of the cluster change.
-func (t *Tree) FollowsNodes() bool { return t.eachNodeChildren > 0 || t.members != nil }
+func (t *Tree) FollowsNodes() bool { return t.followsNodes() }
+
+func (t *Tree) followsNodes() bool { return t.eachNodeChildren > 0 || t.members != nil }
 
 // membersIfNeeded returns t.members if each_node is used by spec, by the current spec, or by the spec
 // that a revert would restore. Otherwise it returns nil.
 func (t *Tree) membersIfNeeded(spec *tree.Spec) []tree.Member {
-	if spec.EachNode() || t.eachNodeChildren > 0 || t.rollout.isActive() && t.rollout.Base != nil && t.rollout.Base.EachNode() {
+	if spec.EachNode() || t.eachNodeChildren > 0 || t.rollbackSpec() != nil && t.rollout.Base.EachNode() {
 		return t.members
 	}
 	return nil
@@ -78,7 +80,7 @@ func sortedMembers(members []tree.Member) []tree.Member {
 // onMembersChanged stores the new list of nodes. The input is stale if nothing changed that concerns the tree.
 func (t *Tree) onMembersChanged(in tree.Nodes) error {
 	members := sortedMembers(in.Members)
-	if t.deleting || !t.FollowsNodes() || equalJSON(t.members, members) {
+	if t.deleting || !t.followsNodes() || equalJSON(t.members, members) {
 		return tree.ErrStale
 	}
 	if err := checkSizeOnNodes(&t.spec, len(members)); err != nil {

@@ -110,7 +110,7 @@ func (p *schedule) changeForms() {
 
 func (t *Tree) replaceOldForm(id string) {
 	t.forgetOldForm(id)
-	cause := tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(t.rollout.By))}
+	cause := updateCause(t.rollout.By)
 	e := t.rebuildNodes(t.spec, t.shapeForSpec(&t.spec), cause, nil)
 	e.keepsSpec = true
 	e.startAddedAndChanged(false)

@@ -40,7 +40,7 @@ func (t *Tree) wasFailingByOldRules(n *node) bool {
 
 // isInBase reports whether the revision that a rollback restores has the child of the worker n.
 func (t *Tree) isInBase(n *node) bool {
-	found, _ := childAt(*cmp.Or(t.RollbackSpec(), &t.spec), n.pathInSpec())
+	found, _ := childAt(*cmp.Or(t.rollbackSpec(), &t.spec), n.pathInSpec())
 	return found != nil
 }
 
@@ -54,7 +54,7 @@ func (t *Tree) listServed() (paths []string) {
 		paths = slices.Clone(t.rollout.Served)
 	}
 	base := t.spec
-	if previous := t.RollbackSpec(); previous != nil {
+	if previous := t.rollbackSpec(); previous != nil {
 		base = *previous
 	}
 	outline := t.currentShape().Outline(base)

@@ -79,10 +79,7 @@ func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
 			t.setRetry(n, nil)
 			t.invalidateDigest(n)
 		}
-		phase := n.life.Phase
-		if phase == tree.PhaseStopping { // use the phase after the stop: a child that will be finished does not start
-			phase = n.life.Then
-		}
+		phase := n.life.phaseAfterStop()
 		switch starts := asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed || t.waitsForRetry(n); {
 		case starts && n.life.Skipped:
 			t.keepSkipped(n, cause)
@@ -173,7 +170,7 @@ func (t *Tree) stopNodes(n *node, cause tree.Cause) {
 			t.markChanged(x)
 			return
 		}
-		if x.life.Phase == tree.PhaseStopped || x.life.Phase == tree.PhaseStopping && x.life.Then == tree.PhaseStopped {
+		if x.life.phaseAfterStop() == tree.PhaseStopped {
 			return
 		}
 		if x.life.isRestarting() || x.life.Phase == tree.PhaseStopping && x.life.Then == tree.PhasePaused {

@@ -200,10 +200,7 @@ func (t *Tree) skipPausedInRestart(y *node, parentRestarts bool, cause tree.Caus
 	switch {
 	case y.isWorker():
 		l := y.life
-		over := l.Phase
-		if over == tree.PhaseStopping {
-			over = l.Then
-		}
+		over := l.phaseAfterStop()
 		if !stays && !l.Skipped && (over == tree.PhaseFinished || over == tree.PhaseFailed && parentRestarts) {
 			t.postponeStart(y, cause)
 		}
@@ -247,7 +244,7 @@ func (t *Tree) applyPostponedSpec(n *node) (changed, fits bool) {
 		return false, true
 	}
 	fits = samePlacement(n.spec, n.nextSpec)
-	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
+	n.takeNextSpec()
 	t.markChanged(n)
 	return true, fits
 }
@@ -305,7 +302,7 @@ func (t *Tree) resumeWorkers(workers []*node, cause tree.Cause, draining []strin
 	for _, n := range workers {
 		w.resumed[n] = true
 		if n.life.isActive() {
-			t.nothingStarted = false // otherwise restartWithDependency would skip the tree again
+			t.markStarted() // otherwise restartWithDependency would skip the tree again
 		}
 	}
 	w.startWorkers(workers)

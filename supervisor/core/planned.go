@@ -83,10 +83,10 @@ func (t *Tree) forgetPlansOfRemoved() {
 // forgetPlans drops the planned restart, the planned move and the retry of n.
 func (t *Tree) forgetPlans(n *node) {
 	if r := n.restarts; r != nil {
-		r.restart, r.move, r.retry = nil, nil, nil
+		r.restart, r.move = nil, nil
 	}
 	delete(t.planned, n)
-	delete(t.retrying, n)
+	t.forgetRetry(n)
 }
 
 func (n *node) hasBegunRestart() bool {

@@ -15,10 +15,10 @@ func (t *Tree) Addresses() []tree.Address { return t.addresses }
 // FormerAddresses returns the addresses of the spec that the current rollout would restore in a revert,
 // or nil if there is no such spec.
 func (t *Tree) FormerAddresses() []tree.Address {
-	if !t.rollout.isActive() || t.rollout.Base == nil {
-		return nil
+	if base := t.rollbackSpec(); base != nil {
+		return base.Addresses()
 	}
-	return t.rollout.Base.Addresses()
+	return nil
 }
 
 // Backends returns the workers at and below a path that have a node. wanted is false if no worker runs
@@ -66,5 +66,5 @@ func (t *Tree) ClosesListen() bool { return t.closesListen }
 // CloseListen makes ClosesListen true from now on, if the tree has a fixed port. Call it after the Step of an apply.
 func (t *Tree) CloseListen() {
 	t.closesListen = t.closesListen || slices.ContainsFunc(t.addresses, func(a tree.Address) bool { return a.Listen != 0 })
-	t.digests.rest = Digest{}
+	t.invalidateRest()
 }

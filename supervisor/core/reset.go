@@ -105,10 +105,7 @@ func (t *Tree) describeReset(x *node, namedByOperator bool) text {
 // will not run without an operator. If so, it returns that phase and the path that the operator must
 // start.
 func (t *Tree) findDownPath(x *node) (phase tree.Phase, path string) {
-	p := x.life.Phase
-	if p == tree.PhaseStopping { // use the phase after the stop
-		p = x.life.Then
-	}
+	p := x.life.phaseAfterStop()
 	if x.isWorker() && (p == tree.PhaseFailed || p == tree.PhaseStopped) {
 		phase, path = p, x.path
 	}

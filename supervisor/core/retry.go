@@ -47,6 +47,14 @@ func (t *Tree) setRetry(n *node, r *retry) {
 	t.markChanged(n)
 }
 
+// forgetRetry drops the retry of a child that leaves the spec, without marking it as changed.
+func (t *Tree) forgetRetry(n *node) {
+	if n.restarts != nil {
+		n.restarts.retry = nil
+	}
+	delete(t.retrying, n)
+}
+
 // isRetryingAt reports whether a failure of n at the time now belongs to a series of retries. To end the series, a
 // worker must stay up for the period of its restart limit. A supervisor needs time to give up again, so it must last
 // for the longest delay.
@@ -152,7 +160,7 @@ func (t *Tree) listServersBefore(n *node) (paths []string) {
 				continue
 			}
 			todo = append(todo, sibling)
-			if !t.startOrder.mustFinish[sibling] {
+			if !t.startOrder.finishers[sibling] {
 				paths = append(paths, sibling.path)
 			}
 		}

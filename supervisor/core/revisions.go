@@ -17,7 +17,7 @@ func (t *Tree) revisionOf(n *node) int {
 	case n.nextSpec != nil:
 		return cmp.Or(int(n.previousRevision), t.edits) // a stored rollout may lack the number
 	}
-	return t.Version()
+	return t.currentNumber()
 }
 
 // keepProvenRevision gives the new instance n the revision from before the rollout. n then waits for

@@ -208,6 +208,11 @@ func (n *node) keepPreviousSpec(previous former) {
 	n.spec, n.exclusive, n.previousRevision = &c, previous.Exclusive, int32(previous.Revision)
 }
 
+// takeNextSpec undoes keepPreviousSpec.
+func (n *node) takeNextSpec() {
+	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
+}
+
 // previousSpec returns what n keeps of its previous spec, or nil if n waits for no update.
 func (n *node) previousSpec() *former {
 	if n.nextSpec == nil {

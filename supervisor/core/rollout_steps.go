@@ -19,8 +19,8 @@ func (e *edit) waitsForRollout(n *node) bool {
 
 // startRollout starts the rollout for the children that wait for their update. If there are none, the
 // rollout is done.
-func (e *edit) startRollout(wasFailed bool) {
-	t, r := e.t, e.t.rollout
+func (t *Tree) startRollout(cause tree.Cause, wasFailed bool) {
+	r := t.rollout
 	t.root.walk(func(n *node) {
 		t.forgetOldRestarts(n)
 		if n.watch != nil && (wasFailed || r.policyOwner(n) == nil) {
@@ -35,10 +35,10 @@ func (e *edit) startRollout(wasFailed bool) {
 	r.Total = r.Done + t.queuedUpdates + t.countUpdating()
 	switch {
 	case len(t.rolloutGroups) > 0 && r.Phase == tree.RolloutHalted:
-		t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage("update.still", numberText(r.Total-r.Done)))
+		t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage("update.still", numberText(r.Total-r.Done)))
 	case t.hasUpdatesLeft(), t.findAwaitedMigration() != nil:
 		if r.Phase == tree.RolloutUpdating && r.Total > 0 {
-			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
+			t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
 		}
 		t.advanceRollout()
 	case r.Phase == tree.RolloutReverting:
@@ -53,7 +53,7 @@ func (e *edit) startRollout(wasFailed bool) {
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.waiting {
 			if !t.isExtra(n) {
-				t.recordDecision(n, tree.VerdictWait, e.cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
+				t.recordDecision(n, tree.VerdictWait, cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
 			}
 		}
 	}
@@ -142,19 +142,24 @@ func (t *Tree) onRolloutAdvance() error {
 	if at, ok := t.NextAt(); !ok || at > t.at.Time {
 		return nil
 	}
+	t.failOrAdvanceRollout()
+	return nil
+}
+
+// failOrAdvanceRollout handles the first deadline that the rollout has missed, or else advances it.
+func (t *Tree) failOrAdvanceRollout() {
 	if t.endOverdueMigrationWait() {
-		return nil
+		return
 	}
 	if n, w, cause := t.findFailedUpdate(); n != nil {
 		if !t.keepCorrectionPending(n) {
 			t.onTrialFailed(n, w, cause, "")
 		}
-		return nil
+		return
 	}
 	if !t.failUnansweredUpdate() && !t.failStalledUpdate() {
 		t.advanceRollout()
 	}
-	return nil
 }
 
 // findFailedUpdate returns the first child that has missed its Deadline, or that its node restarted
@@ -238,7 +243,7 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 		w.waiting = slices.Delete(w.waiting, index, index+1)
 	}
 	stay := samePlacement(n.spec, n.nextSpec)
-	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
+	n.takeNextSpec()
 	t.markChanged(n)
 	if n.life.isStoppedByOperator() || n.staysFinished() {
 		t.setSkipped(n, false)
@@ -254,7 +259,7 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 	}
 	i, _ := slices.BinarySearchFunc(w.updating, n, compareStartOrder)
 	w.updating = slices.Insert(w.updating, i, n)
-	cause, what := tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(r.By))}, r.chooseMessageID("turn", "turn.secrets")
+	cause, what := updateCause(r.By), r.chooseMessageID("turn", "turn.secrets")
 	if r.Phase == tree.RolloutReverting {
 		cause, what = tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, "turn.back"
 	}
@@ -275,5 +280,5 @@ func (t *Tree) completeRollout() {
 		return
 	}
 	t.rollout = nil
-	t.recordDecision(t.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(r.By))}, newMessage(r.chooseMessageID("updated", "updated.secrets"), numberText(r.Done), numberText(r.Total)))
+	t.recordDecision(t.root, tree.VerdictUpdate, updateCause(r.By), newMessage(r.chooseMessageID("updated", "updated.secrets"), numberText(r.Done), numberText(r.Total)))
 }

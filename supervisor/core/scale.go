@@ -30,6 +30,14 @@ func (t *Tree) currentShape() tree.Shape {
 	return tree.Shape{Scaled: t.scaled, Members: t.members, Secrets: t.secrets, Extra: t.extras}
 }
 
+// setShape stores the sizes, the members and the extra instances of sh.
+func (t *Tree) setShape(sh tree.Shape) {
+	t.scaled, t.members, t.extras = sh.Scaled, sh.Members, nil
+	if len(sh.Extra) > 0 {
+		t.extras = sh.Extra
+	}
+}
+
 // shapeForSpec returns the shape that the tree would have with spec. It keeps the pool sizes set by
 // operators that still apply.
 func (t *Tree) shapeForSpec(spec *tree.Spec) tree.Shape {
@@ -51,6 +59,11 @@ func (t *Tree) countAddedReplicas() (added int) {
 		}
 	}
 	return added
+}
+
+// recountSizes computes maxChildren and eachNodeChildren for the current spec.
+func (t *Tree) recountSizes() {
+	t.maxChildren, t.eachNodeChildren = t.spec.SizeOn(len(t.members))+t.countAddedReplicas(), countEachNodeChildren(t.spec.Children)
 }
 
 // onScale changes the number of instances of a child, whether it runs or not.
@@ -118,7 +131,7 @@ func (t *Tree) validateScale(n *node, size int) error {
 		return refusalError("scale.no-set", text(n.path))
 	}
 	c, _ := childAt(t.spec, n.path)
-	most, why := max(c.Replicas, t.scaled[n.path].Size)+max(0, tree.MaxChildren-t.Most()), text("")
+	most, why := max(c.Replicas, t.scaled[n.path].Size)+max(0, tree.MaxChildren-t.countMost()), text("")
 	if c.MaxScale() < most {
 		most, why = c.MaxScale(), newMessage("scale.each")
 	}

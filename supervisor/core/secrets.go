@@ -23,7 +23,7 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 		return tree.ErrStale
 	}
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By}
-	t.recordFailing(r, cmp.Or(t.RollbackSpec(), &t.spec))
+	t.recordFailing(r, cmp.Or(t.rollbackSpec(), &t.spec))
 	was, restarts := t.secrets, false
 	t.secrets = slices.Clone(in.List)
 	t.root.walk(func(n *node) {
@@ -49,7 +49,7 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 		r.keepHalted(old, old.Base != nil || old.Paused != "")
 	}
 	r.Baseline = t.chooseBaseline(in.Baseline)
-	t.applySpec(t.spec, nil, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
+	t.applySpec(t.spec, nil, nil, updateCause(in.By), r)
 	return nil
 }
 
@@ -98,7 +98,7 @@ func (t *Tree) SecretUsers(name string) (paths []string) {
 			paths = append(paths, n.path)
 		}
 	})
-	if len(paths) == 0 && t.rollout.isActive() && t.rollout.Base != nil {
+	if len(paths) == 0 && t.rollbackSpec() != nil {
 		t.rollout.Base.EachProgram(func(path string, p *tree.Program) {
 			if slices.Contains(p.UsesSecrets(), name) {
 				paths = append(paths, path)
@@ -119,10 +119,10 @@ func (t *Tree) EachEncrypted(visit func(variable, name string)) {
 		}
 	}
 	t.spec.EachProgram(visitProgram)
-	for _, n := range append(t.root.workersInSubtree(), t.leavingNodes()...) {
+	for _, n := range t.allWorkers() {
 		visitProgram(n.path, n.currentProgram())
 	}
-	if base := t.RollbackSpec(); base != nil {
+	if base := t.rollbackSpec(); base != nil {
 		base.EachProgram(visitProgram)
 	}
 	for i := range t.versions {
@@ -134,5 +134,5 @@ func (t *Tree) EachEncrypted(visit func(variable, name string)) {
 // nothing. Call it directly after a Step.
 func (t *Tree) SetEncrypted(secrets []tree.Secret) {
 	t.secrets = secrets
-	t.digests.rest = Digest{}
+	t.invalidateRest()
 }

@@ -17,10 +17,10 @@ func (t *Tree) Routes() []site.Route { return t.routes }
 // FormerRoutes returns the routes of the spec that the current rollout would restore in a revert, or nil if there is no
 // such spec.
 func (t *Tree) FormerRoutes() []site.Route {
-	if !t.rollout.isActive() || t.rollout.Base == nil {
-		return nil
+	if base := t.rollbackSpec(); base != nil {
+		return base.Routes()
 	}
-	return t.rollout.Base.Routes()
+	return nil
 }
 
 // EachTrial visits each worker that serves with its update, while a failure would still fail the update. since is when
@@ -77,11 +77,7 @@ func (t *Tree) findUpdatedVolumeOwner() (found *node) {
 		if found != nil || !n.isWorker() || n.nextSpec != nil || n.job != nil {
 			return
 		}
-		path := n.path
-		if parent := n.instanceParentPath(); parent != "" {
-			path = parent
-		}
-		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !t.hasSameWorker(base, path, n.spec) && !t.keepsItsCode(n) {
+		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !t.hasSameWorker(base, n.pathInSpec(), n.spec) && !t.keepsItsCode(n) {
 			found = n
 		}
 	})

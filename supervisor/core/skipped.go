@@ -70,8 +70,8 @@ func (t *Tree) restoredRevision(number int) *Version {
 	if t.oldRulesLackSkips() {
 		return nil
 	}
-	if i := slices.IndexFunc(t.versions, func(v Version) bool { return v.Number == number }); i >= 0 {
-		return &t.versions[i]
+	if v := t.findVersion(number); v != nil {
+		return v
 	}
 	return &Version{}
 }

@@ -30,8 +30,8 @@ const (
 // startOrder is derived from the spec.
 type startOrder struct {
 	isUsed bool
-	// mustFinish has the children that a sibling names with UntilFinished.
-	mustFinish map[*node]bool
+	// finishers has the children that a sibling names with UntilFinished.
+	finishers map[*node]bool
 }
 
 // addToStartOrder adds the conditions of n to t.startOrder.
@@ -42,10 +42,12 @@ func (t *Tree) addToStartOrder(n *node) {
 	t.startOrder.isUsed = true
 	for _, on := range n.spec.StartsAfter {
 		if on.Until == tree.UntilFinished {
-			setMember(&t.startOrder.mustFinish, t.siblingOf(n.childInSpec(), on.ID), true)
+			setMember(&t.startOrder.finishers, t.siblingOf(n.childInSpec(), on.ID), true)
 		}
 	}
 }
+
+func (t *Tree) clearStartOrder() { t.startOrder.isUsed, t.startOrder.finishers = false, nil }
 
 func (n *node) hasStartConditions() bool { return n.isWorker() && len(n.spec.StartsAfter) > 0 }
 
@@ -70,7 +72,7 @@ func (n *node) childInSpec() *node {
 
 func (t *Tree) siblingOf(child *node, id string) *node { return t.byPath[child.parent.path+"/"+id] }
 
-func (t *Tree) mustFinish(n *node) bool { return t.startOrder.mustFinish[n.childInSpec()] }
+func (t *Tree) mustFinish(n *node) bool { return t.startOrder.finishers[n.childInSpec()] }
 
 // MustFinish reports whether a sibling names the worker at path with UntilFinished.
 func (t *Tree) MustFinish(path string) bool {
@@ -112,7 +114,7 @@ func (t *Tree) releaseHeldStart(n *node) {
 
 // deploysRevision reports whether the rollout brings a new revision, and not an earlier revision or only new secrets.
 func (t *Tree) deploysRevision() bool {
-	return t.rollout.isActive() && t.rollout.Base != nil && (t.origin == nil || !t.origin.Rollback)
+	return t.rollbackSpec() != nil && !t.isRollback()
 }
 
 // holdStarts updates the heldStart of the workers, after the edit has started and restarted them.
@@ -225,6 +227,8 @@ type conditionSearch struct {
 	found map[conditionQuery]unmetCondition
 }
 
+func (t *Tree) newSearch() *conditionSearch { return &conditionSearch{t: t} }
+
 // conditionQuery asks about the conditions of a child. With onlyUpdates, only workers in the rollout can fail them.
 type conditionQuery struct {
 	child       *node
@@ -308,7 +312,7 @@ func (l *life) meets(until tree.Until) bool {
 }
 
 // isHeldBySibling is like conditionSearch.holdsBack, for a single question.
-func (t *Tree) isHeldBySibling(n *node) bool { return (&conditionSearch{t: t}).holdsBack(n) }
+func (t *Tree) isHeldBySibling(n *node) bool { return t.newSearch().holdsBack(n) }
 
 // AwaitedSibling returns the path of a worker that keeps the worker at path from its start or its update because of
 // StartsAfter or a running migration, or from its stop as a client, and words that say so. Both are empty if there is none.
@@ -323,7 +327,7 @@ func (t *Tree) AwaitedSibling(path string) (sibling, reason string) {
 	if m := t.findBlockingMigration(n); m != nil {
 		return m.path, renderText(newMessage("migration.runs", text(m.path)))
 	}
-	u := (&conditionSearch{t: t}).findUnmet(n)
+	u := t.newSearch().findUnmet(n)
 	switch {
 	case u.worker == nil:
 		return "", ""
@@ -339,7 +343,7 @@ func (t *Tree) findStalled() (*node, *rolloutGroup, unmetCondition) {
 	if !t.startOrder.isUsed || t.rollout.Phase != tree.RolloutUpdating || t.startsBlocked || t.isCorrectionPending() {
 		return nil, nil, unmetCondition{}
 	}
-	conditions := conditionSearch{t: t}
+	conditions := t.newSearch()
 	for _, w := range t.rolloutGroups {
 		for _, n := range slices.Concat(w.updating, w.waiting) {
 			u := conditions.findUnmet(n)

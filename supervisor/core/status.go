@@ -18,7 +18,9 @@ func (t *Tree) Size() (size, leaving int) {
 
 // Most returns the maximum number of children that the tree can have. A pool counts with its Max, or with
 // its names if it has more.
-func (t *Tree) Most() int { return t.maxChildren + t.CountNamesAboveMax(&t.spec) }
+func (t *Tree) Most() int { return t.countMost() }
+
+func (t *Tree) countMost() int { return t.maxChildren + t.countNamesAboveMax(&t.spec) }
 
 // Spec returns the spec of the tree. Do not change it.
 func (t *Tree) Spec() tree.Spec { return t.spec }

@@ -84,7 +84,10 @@ type Tree struct {
 	// is nil in a cluster.
 	compactHistories []compactHistory
 	templates        []*tree.Decision // the recent templates of compactHistories
-	library          libraryEdits
+	plainSpecs       []*tree.ChildSpec
+	freeSlots        []int
+	spareRing        *decisionRing
+	retiredUnsettled int
 	failedAt         time.Duration
 	failed           bool
 	deleting         bool
@@ -214,7 +217,7 @@ func (t *Tree) setRoot(root *node) {
 	t.root.inheritExclusive(spec.Exclusive)
 	t.renumberNodes()
 	t.updateStartsBlocked()
-	t.nothingStarted = t.startsBlocked
+	t.markWaiting()
 }
 
 func newEmptyTree(spec tree.Spec) *Tree {
@@ -282,7 +285,8 @@ func (n *node) inheritExclusive(parentExclusive bool) {
 // of t that depend on the shape.
 func (t *Tree) renumberNodes() {
 	ord := 0
-	t.jobs, t.startOrder, t.named = nil, startOrder{}, namedPools{}
+	t.jobs, t.named = nil, namedPools{}
+	t.clearStartOrder()
 	t.root.walk(func(n *node) {
 		if n.isNamed() {
 			n.pos, n.ord = 0, n.parent.ord
@@ -302,7 +306,7 @@ func (t *Tree) renumberNodes() {
 		n.renumberChildren()
 	})
 	t.size = ord + t.named.countInstances()
-	t.maxChildren, t.eachNodeChildren = t.spec.SizeOn(len(t.members))+t.countAddedReplicas(), countEachNodeChildren(t.spec.Children)
+	t.recountSizes()
 	t.addresses, t.routes = t.spec.Addresses(), t.spec.Routes()
 }
 
@@ -333,8 +337,8 @@ func (n *node) workersInSubtree() []*node {
 // Step applies one input and returns what was decided. If it returns ErrStale, ErrUnknown or
 // ErrRefused, the tree is unchanged.
 func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
-	t.at, t.epoch, t.out, t.revisionBefore = at, at.Epoch(), nil, t.Version()
-	t.digests.rest = Digest{}
+	t.at, t.epoch, t.out, t.revisionBefore = at, at.Epoch(), nil, t.currentNumber()
+	t.invalidateRest()
 	compose := t.compose // the input may end what has worked until now, so that is recorded first
 	t.recordSuccesses()
 	t.trackFirstDeploy(tree.DefaultMinReady)

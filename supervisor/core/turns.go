@@ -150,10 +150,10 @@ func (p *schedule) chooseUpdates() {
 		return
 	}
 	var order *updateOrder // computed when it is first needed
-	conditions := conditionSearch{t: t}
+	conditions := t.newSearch()
 	for _, w := range t.rolloutGroups {
 		free := t.freePlaces(w)
-		if p.skipNamedTrials(w, &conditions) || free <= 0 || p.putFailingOnTrial(w) {
+		if p.skipNamedTrials(w, conditions) || free <= 0 || p.putFailingOnTrial(w) {
 			continue
 		}
 		if order == nil {
@@ -224,7 +224,7 @@ func (p *schedule) putFailingOnTrial(w *rolloutGroup) (found bool) {
 		seen[s] = true
 		holdsUpOthers := func(n *node) bool {
 			if t.wasFailing(n) { // it was left behind, but another instance may have recovered since
-				return !t.goesBack() && p.hasWorkingInstanceWaiting(s)
+				return !t.goesBack() && t.hasWorkingInstanceWaiting(s, p.hasReached)
 			}
 			return !t.isExtra(n)
 		}

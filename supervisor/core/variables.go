@@ -1,20 +1,18 @@
 package core
 
-import "slices"
-
 // This file keeps the names of the variables that had values when a revision of a Compose project was applied. No rule
 // of the tree depends on them: a later deploy reads them, to notice that its caller lacks one.
 
 // Variables returns Edit.Variables of the current revision. Do not change them.
 func (t *Tree) Variables() []string { return t.compose.Variables }
 
-// SetVariables does for a new tree what Edit.Variables does later. Outside the package, call it only before the first Step.
+// SetVariables does for a new tree what Edit.Variables does later. Call it before the first Step.
 func (t *Tree) SetVariables(names []string) { t.compose.Variables = names }
 
 // variablesOfRevision returns the names of a previous revision, or the current names if that revision is not kept.
 func (t *Tree) variablesOfRevision(number int) []string {
-	if i := slices.IndexFunc(t.versions, func(v Version) bool { return v.Number == number }); i >= 0 {
-		return t.versions[i].Variables
+	if v := t.findVersion(number); v != nil {
+		return v.Variables
 	}
 	return t.compose.Variables
 }

@@ -62,7 +62,7 @@ func (t *Tree) Origin() *Origin { return t.origin }
 // SetCreator records who created the tree, and with which message. Call it after the tree's first Step.
 func (t *Tree) SetCreator(by, message string) {
 	t.setOrigin(Origin{By: by, Message: message})
-	t.digests.rest = Digest{}
+	t.invalidateRest()
 }
 
 // setOrigin records that the current step has created the current revision.
@@ -74,14 +74,29 @@ func (t *Tree) setOrigin(o Origin) {
 	t.origin = &o
 }
 
+// findVersion returns a previous revision, or nil if it is not kept.
+func (t *Tree) findVersion(number int) *Version {
+	if i := slices.IndexFunc(t.versions, func(v Version) bool { return v.Number == number }); i >= 0 {
+		return &t.versions[i]
+	}
+	return nil
+}
+
+// isRollback reports whether the current revision restores an earlier one.
+func (t *Tree) isRollback() bool { return t.origin != nil && t.origin.Rollback }
+
 // Version returns the number of the current spec.
-func (t *Tree) Version() int { return t.edits + 1 }
+func (t *Tree) Version() int { return t.currentNumber() }
+
+func (t *Tree) currentNumber() int { return t.edits + 1 }
 
 // Versions returns the previous specs that are kept, oldest first. Do not change them.
 func (t *Tree) Versions() []Version { return t.versions }
 
 // RollbackSpec returns the spec that a revert of the current rollout would restore, or nil. Do not change it.
-func (t *Tree) RollbackSpec() *tree.Spec {
+func (t *Tree) RollbackSpec() *tree.Spec { return t.rollbackSpec() }
+
+func (t *Tree) rollbackSpec() *tree.Spec {
 	if !t.rollout.isActive() {
 		return nil
 	}
@@ -92,7 +107,7 @@ func (t *Tree) RollbackSpec() *tree.Spec {
 func (t *Tree) saveVersionForEdit(in *tree.Edit) {
 	t.saveVersion(&in.Spec, in.By, Origin{By: authorInStoredBy(in), Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
 	if in.Restores == 0 { // also if the spec is the same, so that no deploy needs a change for its record
-		t.SetVariables(in.Variables)
+		t.compose.Variables = in.Variables
 	}
 }
 
@@ -125,16 +140,27 @@ func (t *Tree) saveVersion(next *tree.Spec, by string, origin Origin) {
 		return
 	}
 	data, _ := json.Marshal(t.spec) // plain data, so there is no error
-	t.edits++
-	t.versions = append(slices.Clip(t.versions), Version{
-		Number: t.edits, Spec: t.spec, Until: t.at.Time, By: by, Size: len(data),
-		Origin: t.origin, Unfinished: t.isRollingOutSpec(), Finished: t.collectFinished(), Variables: t.Variables(),
+	t.addVersion(Version{
+		Spec: t.spec, Until: t.at.Time, By: by, Size: len(data),
+		Unfinished: t.isRollingOutSpec(), Finished: t.collectFinished(), Variables: t.compose.Variables,
 	})
+	t.setOrigin(origin)
+	t.compose.Variables = t.variablesOfRevision(origin.Restores)
+	t.dropOldVersions()
+}
+
+// addVersion keeps v as the current revision, and begins the next one.
+func (t *Tree) addVersion(v Version) {
+	t.edits++
+	v.Number, v.Origin = t.edits, t.origin
+	t.versions = append(slices.Clip(t.versions), v)
 	if t.oldRulesApply() {
 		t.dropUnknownVersionFields()
 	}
-	t.setOrigin(origin)
-	t.SetVariables(t.variablesOfRevision(origin.Restores))
+}
+
+// dropOldVersions drops the revisions beyond MaxVersions and MaxVersionBytes.
+func (t *Tree) dropOldVersions() {
 	total := 0
 	for i, v := range slices.Backward(t.versions) {
 		total += v.Size
@@ -157,21 +183,22 @@ func (t *Tree) DropVersions(numbers []int) (dropped []int) {
 		}
 	}
 	t.versions = kept
-	t.digests.specs, t.digests.rest = Digest{}, Digest{}
+	t.invalidateSpecs()
+	t.invalidateRest()
 	return dropped
 }
 
 // isRollingOutSpec reports whether a rollout from another spec to the current spec is in progress or halted.
 func (t *Tree) isRollingOutSpec() bool {
-	return t.rollout.isActive() && t.rollout.Base != nil && !equalJSON(t.rollout.Base, &t.spec)
+	return t.rollbackSpec() != nil && !equalJSON(t.rollout.Base, &t.spec)
 }
 
 // RevertTarget returns the revision that a revert goes back to if the operator names none. It returns 0 if
 // a rollout is active, which a tree.Rollout input reverts instead. It returns an error if the previous
 // revision may be a bad one, or if there is none.
 func (t *Tree) RevertTarget() (int, error) {
-	name, current := text(t.spec.Name), numberText(t.Version())
-	isRollback := t.origin != nil && t.origin.Rollback
+	name, current := text(t.spec.Name), numberText(t.currentNumber())
+	isRollback := t.isRollback()
 	switch {
 	case isRollback && t.isRollingOutSpec() && t.rollout.Phase == tree.RolloutUpdating:
 		return 0, refusalError("revert.rolling-back", name, numberText(t.origin.Restores))
