@@ -69,7 +69,7 @@ func (p *schedule) availabilityOf(s *node) *availability {
 	a := new(availability)
 	for _, n := range s.children {
 		switch {
-		case p.t.isExtra(n):
+		case p.extras.isExtra(n):
 			a.extras++
 			a.spare += boolToInt(n.life.isServing() && !n.isOnTrial() || p.hasFailedAsExpected(n))
 		case n.life.isServing():
@@ -77,7 +77,7 @@ func (p *schedule) availabilityOf(s *node) *availability {
 			if n.isOnTrial() {
 				a.onTrial = append(a.onTrial, n)
 			}
-		case n.shouldServe() && !p.t.isIgnoredByRollback(n):
+		case n.shouldServe() && !p.trials.isIgnoredByRollback(n):
 			disrupted, unplaced := n.isInTurn(), p.findsNoRoom(n)
 			a.down++
 			a.disrupted += boolToInt(disrupted)
@@ -105,7 +105,7 @@ func (p *schedule) admit(n *node, policy tree.UpdatePolicy, evenWithoutRoom bool
 		return admitted
 	}
 	a := p.availabilityOf(n.parent)
-	if p.t.isExtra(n) {
+	if p.extras.isExtra(n) {
 		if a.disrupted > 0 {
 			return mustWait
 		}
@@ -118,7 +118,7 @@ func (p *schedule) admit(n *node, policy tree.UpdatePolicy, evenWithoutRoom bool
 	case a.serving > 1: // a child that is larger than the cluster can still be restarted
 		down -= a.unplaced - a.disruptedUnplaced
 	}
-	if p.t.startsFirst(n, policy) {
+	if p.extras.startsFirst(n, policy) {
 		if a.spare <= disrupted {
 			return a.queueForExtra(n, policy.Parallel, disrupted)
 		}
@@ -156,13 +156,13 @@ func (a *availability) queueForExtra(n *node, parallel, disrupted int) admission
 // plannedPolicy returns the policy for a planned restart or move of n, and the supervisor that has it. Without an
 // update policy, workers take turns one at a time. Only a node that is being emptied may then lose all instances but
 // one at once, since drains have always been that quick.
-func (t *Tree) plannedPolicy(n *node, cause tree.CauseKind) (*node, tree.UpdatePolicy) {
-	if owner, p := t.nearestUpdatePolicy(n); p != nil {
+func (ni *nodeIndex) plannedPolicy(n *node, cause tree.CauseKind) (*node, tree.UpdatePolicy) {
+	if owner, p := ni.nearestUpdatePolicy(n); p != nil {
 		return owner, *p
 	}
 	p := tree.UpdatePolicy{Parallel: 1, Deadline: tree.DefaultUpdateTime, Order: tree.StopFirst}
 	if cause == tree.CauseDrain || cause == tree.CauseNodes {
 		p.Parallel = max(1, len(n.parent.children)-1)
 	}
-	return t.root, p
+	return ni.root, p
 }

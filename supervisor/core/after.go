@@ -19,6 +19,20 @@ import (
 // Both inputs carry the complete current state rather than changes, and reveal nothing about the inside
 // of other trees. Package fsm, which calls Step for all trees, sends them.
 
+// otherTrees is what a tree knows about the trees before and after it.
+type otherTrees struct {
+	*basics
+	queue *orderQueue
+
+	// deps is the last known state of the paths that the tree comes after. follows lists the tree's own
+	// paths that other trees come after.
+	deps    []tree.Dependency
+	follows []tree.Followed
+	// While startsBlocked is set, no child starts. nothingStarted says that no child has started since the
+	// whole tree had to wait.
+	startsBlocked, nothingStarted bool
+}
+
 // hasRestartedOrFailed compares two states of a dependency, and reports whether it has restarted or
 // failed in between.
 func hasRestartedOrFailed(now, before tree.Dependency) bool {
@@ -34,8 +48,8 @@ func hasRestartedOrFailed(now, before tree.Dependency) bool {
 // Dependency returns the state of a path in this tree, for a tree that comes after it.
 func (t *Tree) Dependency(path string) tree.Dependency {
 	d := tree.Dependency{Path: path}
-	n := t.byPath[path]
-	if n == nil || n.parent == nil && n != t.root {
+	n := t.nodes.byPath[path]
+	if n == nil || n.parent == nil && n != t.nodes.root {
 		return d
 	}
 	d.Begun, d.Failed = n.startEpoch(), n.down == tree.PhaseFailed
@@ -46,7 +60,7 @@ func (t *Tree) Dependency(path string) tree.Dependency {
 		}
 	}
 	over := n.down != "" && n.down != tree.PhaseFinished
-	d.Up = n.unsettled == 0 && n.notUp == 0 && !over && !d.Failed && !t.deleting
+	d.Up = n.unsettled == 0 && n.notUp == 0 && !over && !d.Failed && !t.nodes.deleting
 	return d
 }
 
@@ -72,23 +86,23 @@ func (n *node) isDownForDependents(l *life) bool {
 
 // Dependencies returns the last known state of the paths that the tree comes after. Do not change the
 // result.
-func (t *Tree) Dependencies() []tree.Dependency { return t.deps }
+func (t *Tree) Dependencies() []tree.Dependency { return t.otherTrees.deps }
 
 // Follows returns the paths of this tree that other trees come after, as the last Follow input gave
 // them. Do not change the result.
-func (t *Tree) Follows() []tree.Followed { return t.follows }
+func (t *Tree) Follows() []tree.Followed { return t.otherTrees.follows }
 
 // Ending reports whether any worker of the tree is still stopping.
-func (t *Tree) Ending() bool { return t.root.ending > 0 }
+func (t *Tree) Ending() bool { return t.nodes.root.ending > 0 }
 
 // WaitsFor lists the paths that the tree comes after and that are not up. No child of the tree starts
 // until the list is empty.
-func (t *Tree) WaitsFor() []string { return t.listNotUp() }
+func (t *Tree) WaitsFor() []string { return t.otherTrees.listNotUp() }
 
-func (t *Tree) listNotUp() []string {
+func (ot *otherTrees) listNotUp() []string {
 	var paths []string
-	for _, path := range t.spec.After {
-		if d, ok := findDependency(t.deps, path); !ok || !d.Up {
+	for _, path := range ot.nodes.spec.After {
+		if d, ok := findDependency(ot.deps, path); !ok || !d.Up {
 			paths = append(paths, path)
 		}
 	}
@@ -105,23 +119,23 @@ func findDependency(deps []tree.Dependency, path string) (tree.Dependency, bool)
 
 // onDependencyStates stores the new state of the dependencies. The first report about a path restarts nothing.
 func (t *Tree) onDependencyStates(in tree.Depend) error {
-	deps, cause := t.mergeDependencies(in)
-	if slices.Equal(deps, t.deps) {
+	deps, cause := t.otherTrees.mergeDependencies(in)
+	if slices.Equal(deps, t.otherTrees.deps) {
 		return tree.ErrStale
 	}
-	t.extendUpdateDeadlines()
-	t.setDependencies(deps)
-	t.markChanged(t.root)
+	t.updater.extendUpdateDeadlines()
+	t.otherTrees.setDependencies(deps)
+	t.changes.markChanged(t.nodes.root)
 	if cause.Kind != "" {
-		t.restartWithDependency(cause)
+		t.supervision.restartWithDependency(cause)
 	}
 	return nil
 }
 
 // mergeDependencies returns the state of the dependencies after an input. cause is set if one has restarted or failed.
-func (t *Tree) mergeDependencies(in tree.Depend) (deps []tree.Dependency, cause tree.Cause) {
-	for _, path := range t.spec.After {
-		was, known := findDependency(t.deps, path)
+func (ot *otherTrees) mergeDependencies(in tree.Depend) (deps []tree.Dependency, cause tree.Cause) {
+	for _, path := range ot.nodes.spec.After {
+		was, known := findDependency(ot.deps, path)
 		now, told := findDependency(in.On, path)
 		switch {
 		case told && known && hasRestartedOrFailed(now, was) && cause.Kind == "":
@@ -140,72 +154,72 @@ func (t *Tree) mergeDependencies(in tree.Depend) (deps []tree.Dependency, cause 
 }
 
 // dropRemovedDependencies drops the dependencies that an edit has removed from the spec.
-func (t *Tree) dropRemovedDependencies() {
-	t.setDependencies(slices.DeleteFunc(slices.Clone(t.deps), func(d tree.Dependency) bool { return !slices.Contains(t.spec.After, d.Path) }))
+func (ot *otherTrees) dropRemovedDependencies() {
+	ot.setDependencies(slices.DeleteFunc(slices.Clone(ot.deps), func(d tree.Dependency) bool { return !slices.Contains(ot.nodes.spec.After, d.Path) }))
 }
 
-func (t *Tree) setDependencies(deps []tree.Dependency) {
-	t.deps = deps
-	t.updateStartsBlocked()
+func (ot *otherTrees) setDependencies(deps []tree.Dependency) {
+	ot.deps = deps
+	ot.updateStartsBlocked()
 }
 
 // markWaiting is called when the whole tree is about to start. If it must wait, nothing has started.
-func (t *Tree) markWaiting() { t.nothingStarted = t.startsBlocked }
+func (ot *otherTrees) markWaiting() { ot.nothingStarted = ot.startsBlocked }
 
 // markStarted notes that a child runs, even if the tree must wait.
-func (t *Tree) markStarted() { t.nothingStarted = false }
+func (ot *otherTrees) markStarted() { ot.nothingStarted = false }
 
 // updateStartsBlocked sets startsBlocked: no child may start while a dependency of the tree is not up.
-func (t *Tree) updateStartsBlocked() {
-	t.unblockAll()
-	t.startsBlocked = len(t.listNotUp()) > 0
-	if !t.startsBlocked {
-		t.nothingStarted = false
+func (ot *otherTrees) updateStartsBlocked() {
+	ot.queue.unblockAll()
+	ot.startsBlocked = len(ot.listNotUp()) > 0
+	if !ot.startsBlocked {
+		ot.nothingStarted = false
 	}
 }
 
 // restartWithDependency restarts the whole tree because a dependency restarted, just as a supervisor
 // restarts with an earlier sibling (restartSupervisorInGroup). If no child has started since the tree
 // last had to wait, there is nothing to restart.
-func (t *Tree) restartWithDependency(cause tree.Cause) {
+func (sv *supervision) restartWithDependency(cause tree.Cause) {
 	switch {
-	case t.nothingStarted, t.deleting, t.root.pause != nil:
+	case sv.otherTrees.nothingStarted, sv.nodes.deleting, sv.nodes.root.pause != nil:
 		return
-	case t.root.down == tree.PhaseStopped, t.root.down == tree.PhaseFinished: // it stays down until somebody starts it
-		t.joinStopsToBatch(t.root)
+	case sv.nodes.root.down == tree.PhaseStopped, sv.nodes.root.down == tree.PhaseFinished: // it stays down until somebody starts it
+		sv.lives.joinStopsToBatch(sv.nodes.root)
 		return
 	}
-	t.failed = false
-	t.restartSupervisor(t.root, startOptions{stay: true, reason: string(tree.CauseDependency)}, cause)
-	t.markWaiting()
+	sv.nodes.failed = false
+	sv.restartSupervisor(sv.nodes.root, startOptions{stay: true, reason: string(tree.CauseDependency)}, cause)
+	sv.otherTrees.markWaiting()
 }
 
 // onDependentsChanged stores which paths other trees come after, and for which of these paths the other trees have
 // stopped.
 func (t *Tree) onDependentsChanged(in tree.Follow) error {
-	if slices.Equal(in.Paths, t.follows) {
+	if slices.Equal(in.Paths, t.otherTrees.follows) {
 		return tree.ErrStale
 	}
-	t.extendUpdateDeadlines()
-	t.follows = slices.Clone(in.Paths)
-	t.unblockAll()
+	t.updater.extendUpdateDeadlines()
+	t.otherTrees.follows = slices.Clone(in.Paths)
+	t.queue.unblockAll()
 	return nil
 }
 
 // isBlockedByOtherTrees reports whether other trees keep n, which should start, from starting.
-func (t *Tree) isBlockedByOtherTrees(n *node) bool {
-	return t.startsBlocked || t.waitsForDependents(n, n.startEpoch())
+func (ot *otherTrees) isBlockedByOtherTrees(n *node) bool {
+	return ot.startsBlocked || ot.waitsForDependents(n, n.startEpoch())
 }
 
 // extendUpdateDeadlines restarts the update deadline of each child that is being updated and that other
 // trees keep from starting.
-func (t *Tree) extendUpdateDeadlines() {
-	for _, w := range t.rolloutGroups {
+func (ur *updater) extendUpdateDeadlines() {
+	for _, w := range ur.updates.groups {
 		for _, n := range w.updating {
-			if t.isBlockedByOtherTrees(n) {
-				n.watch.Since = t.at.Time
-				t.invalidateDigest(n)
-				t.markChanged(t.root)
+			if ur.otherTrees.isBlockedByOtherTrees(n) {
+				n.watch.Since = ur.at.Time
+				ur.changes.invalidateDigest(n)
+				ur.changes.markChanged(ur.nodes.root)
 			}
 		}
 	}
@@ -213,15 +227,15 @@ func (t *Tree) extendUpdateDeadlines() {
 
 // waitsForDependents reports whether n is at or below a path that restarted in the batch b, while trees
 // that come after that path are still stopping.
-func (t *Tree) waitsForDependents(n *node, b tree.Epoch) bool {
-	if len(t.follows) == 0 {
+func (ot *otherTrees) waitsForDependents(n *node, b tree.Epoch) bool {
+	if len(ot.follows) == 0 {
 		return false
 	}
 	for x := n; x != nil; x = x.parent {
 		if x.startEpoch() != b {
 			continue
 		}
-		for _, f := range t.follows {
+		for _, f := range ot.follows {
 			if f.Path == x.path && f.Clear != b {
 				return true
 			}
@@ -233,12 +247,12 @@ func (t *Tree) waitsForDependents(n *node, b tree.Epoch) bool {
 // HeldUpAt returns the paths, at or above a child, whose dependent trees must stop before the child
 // can restart. It is empty if the child does not wait for a dependent tree.
 func (t *Tree) HeldUpAt(path string) (paths []string) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil || n.isWorker() && !n.awaitsOrder() && n.life.Phase != tree.PhasePending {
 		return nil
 	}
 	for x, b := n, n.startEpoch(); x != nil; x = x.parent {
-		if x.startEpoch() == b && t.waitsForDependents(x, b) {
+		if x.startEpoch() == b && t.otherTrees.waitsForDependents(x, b) {
 			paths = append(paths, x.path)
 		}
 	}
@@ -247,9 +261,9 @@ func (t *Tree) HeldUpAt(path string) (paths []string) {
 
 // NotUp explains why a path of this tree is not up. missing is true if there is no such path.
 func (t *Tree) NotUp(path string) (why string, missing bool) {
-	n := t.byPath[path]
-	if n == nil || n.parent == nil && n != t.root {
-		return fmt.Sprintf("tree %s has no %s", t.spec.Name, path), true
+	n := t.nodes.byPath[path]
+	if n == nil || n.parent == nil && n != t.nodes.root {
+		return fmt.Sprintf("tree %s has no %s", t.nodes.spec.Name, path), true
 	}
 	if n.isWorker() || n.down != "" {
 		return path + " is " + string(t.statusOf(n).Phase), false

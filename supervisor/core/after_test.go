@@ -95,7 +95,7 @@ type neighbours struct {
 // presentLives are all lives, leaving ones left out.
 func (r *rig) presentLives() map[string]life {
 	lives := make(map[string]life)
-	for path, n := range r.tree.byPath {
+	for path, n := range r.tree.nodes.byPath {
 		if n.isWorker() && n.parent != nil {
 			lives[path] = n.life
 		}
@@ -150,7 +150,7 @@ func (w *walk) checkAfter(in tree.Input, ds []tree.Decision, before map[string]l
 			w.checkUntouched(in, ds, before)
 			return
 		}
-		for path, n := range w.tree.byPath {
+		for path, n := range w.tree.nodes.byPath {
 			l := &n.life
 			if n.isWorker() && n.parent != nil && n.effectivePause() == nil && l.mayHaveProcess() && l.Phase != tree.PhaseStopping && l.Epoch.Index() < w.index {
 				w.Fatalf("%s goes on as %s after %+v", path, l.Phase, in)
@@ -183,13 +183,13 @@ func (w *walk) freeToStart(n *node) bool {
 			return false
 		}
 	}
-	return w.freeOf(n, n.life.Epoch) && w.formerOver(n) && !(n.hasHeldStart() && w.tree.isHeldBySibling(n)) && !w.tree.holdsBackMigration(n)
+	return w.freeOf(n, n.life.Epoch) && w.formerOver(n) && !(n.hasHeldStart() && w.tree.waits.isHeldBySibling(n)) && !w.tree.waits.holdsBackMigration(n)
 }
 
 // formerOver: of n, and of what is above it, nothing runs any more that had another form, unless it lingers.
 func (w *walk) formerOver(n *node) bool {
 	for _, l := range everyone(w.tree) {
-		if l.parent != nil || l == w.tree.root || w.level == 0 || l.life.Lingers {
+		if l.parent != nil || l == w.tree.nodes.root || w.level == 0 || l.life.Lingers {
 			continue
 		}
 		for x := n; x != nil; x = x.parent {

@@ -15,50 +15,50 @@ const minAnswerTime = 15 * time.Second
 
 // chooseBaseline returns the baseline of a new rollout. A site in the middle of an update may be broken, so the baseline
 // from before that update stays valid.
-func (t *Tree) chooseBaseline(measured *site.Baseline) *site.Baseline {
-	if old := t.rollout; old.isActive() && (measured == nil || !measured.Skip && old.Baseline.HasAnswers()) {
+func (up *updates) chooseBaseline(measured *site.Baseline) *site.Baseline {
+	if old := up.rollout; old.isActive() && (measured == nil || !measured.Skip && old.Baseline.HasAnswers()) {
 		return old.Baseline
 	}
 	return measured
 }
 
 // resetCheckedAnswers must be called when a rollout has been started or replaced.
-func (t *Tree) resetCheckedAnswers() {
-	t.checkedAnswers = nil
-	if t.rollout != nil && t.rollout.Baseline != nil {
-		t.checkedAnswers = new(0)
+func (up *updates) resetCheckedAnswers() {
+	up.checkedAnswers = nil
+	if up.rollout != nil && up.rollout.Baseline != nil {
+		up.checkedAnswers = new(0)
 	}
 }
 
 // Baseline returns the state of the sites before the current rollout, or nil. Do not change it.
 func (t *Tree) Baseline() *site.Baseline {
-	if t.rollout == nil {
+	if t.updates.rollout == nil {
 		return nil
 	}
-	return t.rollout.Baseline
+	return t.updates.rollout.Baseline
 }
 
 // CheckedAnswers returns with how many answers the workers of the latest update have passed. It returns nil if that update
 // had no baseline. Do not change the result.
-func (t *Tree) CheckedAnswers() *int { return t.checkedAnswers }
+func (t *Tree) CheckedAnswers() *int { return t.updates.checkedAnswers }
 
 // AnswerTimes returns since when a worker of EachTrial serves, and by when it must pass. isAwaited is false if it has passed,
 // or need not.
 func (t *Tree) AnswerTimes(path string) (servesSince, deadline time.Duration, isAwaited bool) {
-	n := t.byPath[path]
-	p := t.rolloutGroupOf(n).policy
-	return n.life.servingSince(), n.answerDeadline(p), t.awaitsAnswers(n, p)
+	n := t.nodes.byPath[path]
+	p := t.updates.rolloutGroupOf(n).policy
+	return n.life.servingSince(), n.answerDeadline(p), t.updates.awaitsAnswers(n, p)
 }
 
 // awaitsAnswers reports whether n, which is being updated, still needs a PassUpdate for its present run.
-func (t *Tree) awaitsAnswers(n *node, p tree.UpdatePolicy) bool {
-	isChecked := t.rollout.Baseline.HasAnswers() && p.MaxErrors != tree.NoErrorLimit && len(t.routes) > 0
+func (up *updates) awaitsAnswers(n *node, p tree.UpdatePolicy) bool {
+	isChecked := up.rollout.Baseline.HasAnswers() && p.MaxErrors != tree.NoErrorLimit && len(up.nodes.routes) > 0
 	return isChecked && n.job == nil && len(n.spec.Program.Ports) > 0 && n.watch.Passed != n.life.Epoch
 }
 
 // hasPassedTrial reports whether n, which is being updated, has served for MinReady and has answered if it must.
-func (t *Tree) hasPassedTrial(n *node, p tree.UpdatePolicy) bool {
-	return t.hasRunMinReady(n, p) && !t.awaitsAnswers(n, p)
+func (up *updates) hasPassedTrial(n *node, p tree.UpdatePolicy) bool {
+	return up.startOrder.hasRunMinReady(n, p) && !up.awaitsAnswers(n, p)
 }
 
 func (n *node) answerDeadline(p tree.UpdatePolicy) time.Duration {
@@ -66,12 +66,12 @@ func (n *node) answerDeadline(p tree.UpdatePolicy) time.Duration {
 }
 
 // failUnansweredUpdate fails the update if a worker has not passed by its deadline, and reports whether it has.
-func (t *Tree) failUnansweredUpdate() bool {
-	for _, w := range t.rolloutGroups {
+func (ur *updater) failUnansweredUpdate() bool {
+	for _, w := range ur.updates.groups {
 		for _, n := range w.updating {
-			isOnTrial := t.rollout.Phase == tree.RolloutUpdating && t.servesOnTrial(n) && !n.isUpdateBlocked()
-			if isOnTrial && t.awaitsAnswers(n, w.policy) && t.at.Time >= n.answerDeadline(w.policy) {
-				t.failForAnswers(n, newMessage("errors.few", durationText(w.policy.Deadline)))
+			isOnTrial := ur.updates.rollout.Phase == tree.RolloutUpdating && ur.startOrder.servesOnTrial(n) && !n.isUpdateBlocked()
+			if isOnTrial && ur.updates.awaitsAnswers(n, w.policy) && ur.at.Time >= n.answerDeadline(w.policy) {
+				ur.failForAnswers(n, newMessage("errors.few", durationText(w.policy.Deadline)))
 				return true
 			}
 		}
@@ -80,22 +80,22 @@ func (t *Tree) failUnansweredUpdate() bool {
 }
 
 // onPassUpdate lets the update of a worker complete at the end of MinReady.
-func (t *Tree) onPassUpdate(in tree.PassUpdate) error {
-	n := t.findWorkerOnTrial(in.Ref)
-	if n == nil || !t.awaitsAnswers(n, t.rolloutGroupOf(n).policy) {
+func (up *updates) onPassUpdate(in tree.PassUpdate) error {
+	n := up.findWorkerOnTrial(in.Ref)
+	if n == nil || !up.awaitsAnswers(n, up.rolloutGroupOf(n).policy) {
 		return tree.ErrStale
 	}
 	n.watch.Passed = in.Epoch
-	t.checkedAnswers = new(*t.checkedAnswers + in.Answers)
-	t.markChanged(n)
-	t.markChanged(t.root)
+	up.checkedAnswers = new(*up.checkedAnswers + in.Answers)
+	up.changes.markChanged(n)
+	up.changes.markChanged(up.nodes.root)
 	return nil
 }
 
 // findWorkerOnTrial returns the worker that a verdict is about, or nil if the verdict comes too late.
-func (t *Tree) findWorkerOnTrial(ref tree.Ref) *node {
-	n := t.byPath[ref.Path]
-	if n == nil || n.watch == nil || n.life.Epoch != ref.Epoch || t.deleting || t.rollout.Phase != tree.RolloutUpdating {
+func (up *updates) findWorkerOnTrial(ref tree.Ref) *node {
+	n := up.nodes.byPath[ref.Path]
+	if n == nil || n.watch == nil || n.life.Epoch != ref.Epoch || up.nodes.deleting || up.rollout.Phase != tree.RolloutUpdating {
 		return nil
 	}
 	return n

@@ -10,6 +10,19 @@ import (
 // under one thing that blocks it, and is checked again when that blocker is gone. Only mayStart and
 // mayStop decide, so it does no harm to check a child too early.
 
+// orderQueue has the lives that wait for their order to start or to stop. releaseOrders empties it.
+type orderQueue struct {
+	*basics
+
+	// due has the children whose order may be due. Children that must wait for others are in
+	// blocked. blockedEntries counts the entries there, some of which are outdated.
+	due            []*node
+	blocked        map[blocker][]*node
+	blockedEntries int
+	// stopping counts, per batch and subtree, the lives that are still stopping (see mayStart).
+	stopping map[batch]int
+}
+
 // blocker is something that children wait for.
 type blocker struct {
 	kind  blockerKind
@@ -28,38 +41,38 @@ const (
 
 // blockOn lists n under a blocker. It always returns false, so that mayStart and mayStop can return its
 // result.
-func (t *Tree) blockOn(n *node, kind blockerKind, b batch) bool {
-	if t.blocked == nil {
-		t.blocked = make(map[blocker][]*node)
+func (oq *orderQueue) blockOn(n *node, kind blockerKind, b batch) bool {
+	if oq.blocked == nil {
+		oq.blocked = make(map[blocker][]*node)
 	}
-	t.blocked[blocker{kind, b}] = append(t.blocked[blocker{kind, b}], n)
-	t.blockedEntries++
+	oq.blocked[blocker{kind, b}] = append(oq.blocked[blocker{kind, b}], n)
+	oq.blockedEntries++
 	return false
 }
 
 // unblockWaiters makes releaseOrders check the children that waited for a blocker.
-func (t *Tree) unblockWaiters(kind blockerKind, b batch) {
-	if t.blockedEntries == 0 {
+func (oq *orderQueue) unblockWaiters(kind blockerKind, b batch) {
+	if oq.blockedEntries == 0 {
 		return
 	}
-	for _, n := range t.blocked[blocker{kind, b}] {
-		t.queueForOrder(n)
-		t.blockedEntries--
+	for _, n := range oq.blocked[blocker{kind, b}] {
+		oq.queueForOrder(n)
+		oq.blockedEntries--
 	}
-	delete(t.blocked, blocker{kind, b})
-	if t.blockedEntries == 0 {
-		t.blocked = nil // a map never shrinks
+	delete(oq.blocked, blocker{kind, b})
+	if oq.blockedEntries == 0 {
+		oq.blocked = nil // a map never shrinks
 	}
 }
 
 // unblockAll makes releaseOrders check all blocked children. It is for rare changes: of the tree's
 // shape, of other trees, or of the batch in which a supervisor started.
-func (t *Tree) unblockAll() {
-	from := len(t.orderQueue)
-	for b := range t.blocked { // order-free: sorted below
-		t.unblockWaiters(b.kind, b.batch)
+func (oq *orderQueue) unblockAll() {
+	from := len(oq.due)
+	for b := range oq.blocked { // order-free: sorted below
+		oq.unblockWaiters(b.kind, b.batch)
 	}
-	slices.SortFunc(t.orderQueue[from:], compareStartOrder)
+	slices.SortFunc(oq.due[from:], compareStartOrder)
 }
 
 // unsettledSiblingBefore returns an earlier sibling of n that is starting or stopping, or nil if there
@@ -94,7 +107,7 @@ func (n *node) endingSiblingAfter() *node {
 
 // onCountersChanged is called after the counters of n have changed by the given amounts. It updates the
 // search bounds of n's supervisor, and unblocks the siblings that waited for n.
-func (t *Tree) onCountersChanged(n *node, unsettled, ending int) {
+func (oq *orderQueue) onCountersChanged(n *node, unsettled, ending int) {
 	s := n.parent
 	if s == nil || !s.strategy.Ordered() {
 		return
@@ -102,12 +115,12 @@ func (t *Tree) onCountersChanged(n *node, unsettled, ending int) {
 	if unsettled > 0 {
 		s.firstUnready = min(s.firstUnready, n.pos)
 	} else if n.unsettled == 0 {
-		t.unblockWaiters(byUnsettled, batch{under: n})
+		oq.unblockWaiters(byUnsettled, batch{under: n})
 	}
 	if ending > 0 {
 		s.lastEnding = max(s.lastEnding, n.pos)
 	} else if n.ending == 0 {
-		t.unblockWaiters(byEnding, batch{under: n})
+		oq.unblockWaiters(byEnding, batch{under: n})
 	}
 }
 
@@ -115,4 +128,27 @@ func (t *Tree) onCountersChanged(n *node, unsettled, ending int) {
 func (n *node) awaitsOrder() bool {
 	l := &n.life
 	return l.Phase == tree.PhaseStarting && !l.Released || l.Phase == tree.PhaseStopping && !l.Halted
+}
+
+// queueForOrder adds n to the queue that releaseOrders checks, if n's order has not been given yet.
+func (oq *orderQueue) queueForOrder(n *node) {
+	if !n.inOrderQueue && n.awaitsOrder() {
+		n.inOrderQueue = true
+		oq.due = append(oq.due, n)
+	}
+}
+
+// addToBatchCount adds delta to oq.stopping for each supervisor above n, if the life l is stopping.
+func (oq *orderQueue) addToBatchCount(n *node, l *life, delta int) {
+	if l.Phase != tree.PhaseStopping {
+		return
+	}
+	for x := n.parent; x != nil; x = x.parent {
+		b := batch{x, l.Next}
+		oq.stopping[b] += delta
+		if oq.stopping[b] == 0 {
+			delete(oq.stopping, b)
+			oq.unblockWaiters(byBatch, b)
+		}
+	}
 }

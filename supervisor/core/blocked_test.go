@@ -10,15 +10,15 @@ import (
 // at more than the next one.
 func TestStepChecksOnlyWhomItFrees(t *testing.T) {
 	r := benchTree(t, tree.RestForOne, 1000)
-	all := r.tree.root.children
+	all := r.tree.nodes.root.children
 	event := func(n *node, typ tree.EventType) {
 		if err := r.tree.dispatchInput(tree.ChildEvent{Path: n.path, Epoch: n.life.Epoch, Type: typ, Ordered: true}); err != nil {
 			t.Fatalf("%s %s: %v", n.path, typ, err)
 		}
-		if checks := len(r.tree.orderQueue) + len(r.tree.blocked[blocker{kind: byNextStep}]); checks > 2 {
+		if checks := len(r.tree.queue.due) + len(r.tree.queue.blocked[blocker{kind: byNextStep}]); checks > 2 {
 			t.Fatalf("%s %s: %d children are checked", n.path, typ, checks)
 		}
-		r.tree.releaseOrders()
+		r.tree.orders.releaseOrders()
 	}
 	r.quick(tree.ChildEvent{Path: all[0].path, Epoch: all[0].life.Epoch, Type: tree.EventCrashed})
 	for i := len(all) - 1; i > 0; i-- {
@@ -27,8 +27,8 @@ func TestStepChecksOnlyWhomItFrees(t *testing.T) {
 	for _, n := range all {
 		event(n, tree.EventStarted)
 	}
-	if r.tree.Status() != tree.TreeRunning || r.tree.blockedEntries > 0 {
-		t.Errorf("the tree is %s, and %d children are blocked", r.tree.Status(), r.tree.blockedEntries)
+	if r.tree.Status() != tree.TreeRunning || r.tree.queue.blockedEntries > 0 {
+		t.Errorf("the tree is %s, and %d children are blocked", r.tree.Status(), r.tree.queue.blockedEntries)
 	}
 }
 
@@ -79,7 +79,7 @@ func TestOutdatedEntriesAreDropped(t *testing.T) {
 	var entries []int
 	for range 6 {
 		p.play("restart shop/a")
-		entries = append(entries, p.tree.blockedEntries)
+		entries = append(entries, p.tree.queue.blockedEntries)
 	}
 	p.expect("[2 3 4 5 1 2]", entries)
 }

@@ -31,7 +31,7 @@ type WindowUse struct {
 // Census counts the workers at the cluster time now. It is cheaper than Children, because it builds no
 // sentences.
 func (t *Tree) Census(now time.Duration) (c Census) {
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if n.pause != nil {
 			c.Pauses = append(c.Pauses, n.pause)
 		}

@@ -10,6 +10,16 @@ import (
 // This file is about trees that were applied as a Compose project. Their migrations are protected (migrations.go),
 // and an updated worker can fail the update even after its trial.
 
+// composeProject keeps the state of a Compose project, and knows which workers its migrations protect.
+type composeProject struct {
+	*basics
+	revisions  *revisions
+	startOrder *startOrder
+	updates    *updates
+
+	composeState
+}
+
 // dependencyGrace is how long after a dependency has come back its restart still explains a crash.
 const dependencyGrace = 5 * time.Second
 
@@ -37,28 +47,28 @@ func (t *Tree) SetCompose(isProject bool) { t.compose.IsProject = isProject }
 
 // reopenTrialAfterCrash puts the worker n on trial again if its end must fail the update, although n has passed its trial.
 // It returns the rollout group of n, or nil.
-func (t *Tree) reopenTrialAfterCrash(n *node, ev *tree.ChildEvent) *rolloutGroup {
-	switch r := t.rollout; {
-	case !t.compose.IsProject, !t.deploysRevision(), r.Phase != tree.RolloutUpdating:
+func (ur *updater) reopenTrialAfterCrash(n *node, ev *tree.ChildEvent) *rolloutGroup {
+	switch r := ur.updates.rollout; {
+	case !ur.compose.IsProject, !ur.updates.deploysRevision(), r.Phase != tree.RolloutUpdating:
 	case ev.Reason == tree.ExitNormal, ev.OOM == tree.OOMMachine:
-	case t.wasFailing(n), n.isInUpdate(), n.job != nil, !t.isInRollout(n), t.hasRestartingDependency(n):
-	case !t.hasSameWorker(t.currentShape().Outline(*r.Base), n.pathInSpec(), n.spec):
+	case ur.trials.wasFailing(n), n.isInUpdate(), n.job != nil, !ur.updates.isInRollout(n), ur.nodes.hasRestartingDependency(n):
+	case !ur.hasSameWorker(ur.pools.currentShape().Outline(*r.Base), n.pathInSpec(), n.spec):
 		r.HasLateCrash = true
-		t.repeatTrial(n)
-		return t.rolloutGroupOf(n)
+		ur.updates.repeatTrial(n)
+		return ur.updates.rolloutGroupOf(n)
 	}
 	return nil
 }
 
 // hasRestartingDependency reports whether a worker that n starts after is down, or has just come back while n was running.
-func (t *Tree) hasRestartingDependency(n *node) bool {
+func (ni *nodeIndex) hasRestartingDependency(n *node) bool {
 	restarts := func(y *node) bool {
 		if !y.life.isServing() {
 			return !y.life.hasFinished()
 		}
-		return y.life.servingSince() > n.life.Since && t.at.Time < y.life.servingSince()+dependencyGrace
+		return y.life.servingSince() > n.life.Since && ni.at.Time < y.life.servingSince()+dependencyGrace
 	}
-	return slices.ContainsFunc(t.dependenciesOf(n), func(path string) bool {
-		return slices.ContainsFunc(t.byPath[path].workersInSubtree(), restarts)
+	return slices.ContainsFunc(ni.dependenciesOf(n), func(path string) bool {
+		return slices.ContainsFunc(ni.byPath[path].workersInSubtree(), restarts)
 	})
 }

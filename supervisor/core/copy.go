@@ -19,12 +19,12 @@ type Copy struct {
 // Copy returns the current state. The result shares only data that no Step changes in place, such as
 // specs.
 func (t *Tree) Copy() *Copy {
-	c := &Copy{Root: t.stateWithoutNodes(), nodes: make([]NodeState, 0, t.size-1), histories: make([]history, 0, t.size-1)}
+	c := &Copy{Root: t.stateWithoutNodes(), nodes: make([]NodeState, 0, t.nodes.size-1), histories: make([]history, 0, t.nodes.size-1)}
 	c.Root.Rollout, c.Root.Shared = shallowCopy(c.Root.Rollout), slices.Clone(c.Root.Shared)
 	for i := range c.Root.Leaving {
 		c.Root.Leaving[i].cloneMutableFields()
 	}
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if n.parent != nil {
 			c.nodes, c.histories = append(c.nodes, n.stateWithoutHistory()), append(c.histories, n.history)
 			c.nodes[len(c.nodes)-1].cloneMutableFields()

@@ -39,28 +39,28 @@ func (n *node) mayReturn() bool {
 	return n.isWorker() && n.job == nil && !isTied && n.spec.RestartType != tree.Temporary
 }
 
-func (t *Tree) setDeparture(n *node, d *departure) {
+func (ls *lives) setDeparture(n *node, d *departure) {
 	if d != n.readRestartState().departure {
 		n.mutableRestartState().departure = d
-		t.markChanged(n)
+		ls.changes.markChanged(n)
 	}
 }
 
 // rememberDeparture notes that n's node shuts down, unless n is only there because another node has just done so.
-func (t *Tree) rememberDeparture(n *node) {
-	if t.oldRulesLackDepartures() {
+func (ls *lives) rememberDeparture(n *node) {
+	if ls.oldRulesLackDepartures() {
 		return
 	}
-	if n.mayReturn() && n.nodeBeforeShutdown(t.at.Time) == "" {
-		t.setDeparture(n, &departure{Node: n.life.Node, At: t.at.Time})
+	if n.mayReturn() && n.nodeBeforeShutdown(ls.at.Time) == "" {
+		ls.setDeparture(n, &departure{Node: n.life.Node, At: ls.at.Time})
 	}
 }
 
 // settleDeparture is called before the pending worker n is given the node host. It forgets the departure if n has
 // returned, or if n is placed for a reason of its own, such as a move.
-func (t *Tree) settleDeparture(n *node, host string) {
-	if from := n.nodeBeforeShutdown(t.at.Time); from == "" || from == host || !n.life.followsFailover() {
-		t.setDeparture(n, nil)
+func (ls *lives) settleDeparture(n *node, host string) {
+	if from := n.nodeBeforeShutdown(ls.at.Time); from == "" || from == host || !n.life.followsFailover() {
+		ls.setDeparture(n, nil)
 	}
 }
 
@@ -72,14 +72,14 @@ func (l *life) followsFailover() bool {
 }
 
 // isGuest reports whether n is on its node only because another node has just shut down.
-func (t *Tree) isGuest(n *node) bool {
-	from := n.nodeBeforeShutdown(t.at.Time)
+func (n *node) isGuest(now time.Duration) bool {
+	from := n.nodeBeforeShutdown(now)
 	return from != "" && from != n.life.Node
 }
 
 // optionsForGuest returns r, unless it would restart a guest in place. The leader then chooses the node.
-func (t *Tree) optionsForGuest(n *node, r startOptions) startOptions {
-	if r.stay && t.isGuest(n) {
+func (n *node) optionsForGuest(now time.Duration, r startOptions) startOptions {
+	if r.stay && n.isGuest(now) {
 		r.stay, r.anywhere = false, true
 	}
 	return r
@@ -88,7 +88,7 @@ func (t *Tree) optionsForGuest(n *node, r startOptions) startOptions {
 // NodeBeforeShutdown returns the node that a waiting worker had before nodes began to shut down, shortly before the cluster
 // time now. It returns "" if there is none, or if the worker waits for another reason.
 func (t *Tree) NodeBeforeShutdown(path string, now time.Duration) string {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil || !n.life.followsFailover() {
 		return ""
 	}

@@ -22,7 +22,7 @@ func TestNewInstanceWithoutAProvenRevisionJoinsTheOthers(t *testing.T) {
 			p.edit(formText(3, "replicas=2 needs=ssd"))
 			p.play("scale t/web 3", "settle now")
 			p.expect("web/1=2 web/2=2 web/3=2", p.describeWeb())
-			added := p.tree.byPath["t/web/3"]
+			added := p.tree.nodes.byPath["t/web/3"]
 			p.expect("map[label:ssd] [3]", added.spec.Placement.Needs, added.nextSpec.Program.Argv)
 			p.play("exit t/migrate", "settle")
 			p.expect("web/1=3 web/2=3 web/3=3", p.describeWeb())

@@ -34,38 +34,38 @@ type digests struct {
 }
 
 // invalidateDigest notes that the NodeState of n may have changed.
-func (t *Tree) invalidateDigest(n *node) {
-	if t.host == "" && n.parent != nil && !n.outdated {
+func (cs *changeSet) invalidateDigest(n *node) {
+	if cs.host == "" && n.parent != nil && !n.outdated {
 		n.outdated = true
-		t.digests.outdated = append(t.digests.outdated, n)
+		cs.digests.outdated = append(cs.digests.outdated, n)
 	}
 }
 
 // invalidateSpecs notes that the spec, a previous spec or the members may have changed.
-func (t *Tree) invalidateSpecs() { t.digests.specs = Digest{} }
+func (cs *changeSet) invalidateSpecs() { cs.digests.specs = Digest{} }
 
 // invalidateRest notes that the State may have changed outside its specs and its Nodes.
-func (t *Tree) invalidateRest() { t.digests.rest = Digest{} }
+func (cs *changeSet) invalidateRest() { cs.digests.rest = Digest{} }
 
 // includeInDigest is for a child that joins the tree without a call of sumChildDigests.
-func (t *Tree) includeInDigest(n *node) {
+func (cs *changeSet) includeInDigest(n *node) {
 	n.digest, n.outdated = Digest{}, false
-	t.invalidateDigest(n)
+	cs.invalidateDigest(n)
 }
 
 // excludeFromDigest is for a child that leaves the tree without a call of sumChildDigests.
-func (t *Tree) excludeFromDigest(n *node) {
-	t.digests.children = t.digests.children.minus(n.digest)
+func (cs *changeSet) excludeFromDigest(n *node) {
+	cs.digests.children = cs.digests.children.minus(n.digest)
 	n.digest = Digest{}
 }
 
 // sumChildDigests adds up the digests of the children again, after the shape of the tree has changed.
-func (t *Tree) sumChildDigests() {
-	t.digests = digests{}
-	t.root.walk(func(n *node) {
-		t.digests.children = t.digests.children.Plus(n.digest)
+func (cs *changeSet) sumChildDigests() {
+	cs.digests = digests{}
+	cs.nodes.root.walk(func(n *node) {
+		cs.digests.children = cs.digests.children.Plus(n.digest)
 		if n.outdated {
-			t.digests.outdated = append(t.digests.outdated, n)
+			cs.digests.outdated = append(cs.digests.outdated, n)
 		}
 	})
 }
@@ -73,7 +73,7 @@ func (t *Tree) sumChildDigests() {
 // Digest returns a digest that depends only on the State. Like Step, it must not run concurrently with
 // other methods.
 func (t *Tree) Digest(h Hasher) Digest {
-	d := &t.digests
+	d := &t.changes.digests
 	for _, n := range d.outdated {
 		if n.parent == nil || !n.outdated { // it has left the tree since, or is listed twice
 			continue
@@ -90,9 +90,9 @@ func (t *Tree) Digest(h Hasher) Digest {
 }
 
 func (t *Tree) hashSpecsAndRoot(h Hasher) {
-	d, rest := &t.digests, t.stateWithoutNodes()
+	d, rest := &t.changes.digests, t.stateWithoutNodes()
 	specs := State{Spec: rest.Spec, Versions: rest.Versions, Members: rest.Members, Rollout: &rollout{}}
-	rest.Spec, rest.Versions, rest.Members = tree.Spec{Name: t.spec.Name}, nil, nil
+	rest.Spec, rest.Versions, rest.Members = tree.Spec{Name: t.nodes.spec.Name}, nil, nil
 	rest.Rollout = shallowCopy(rest.Rollout)
 	if rest.Rollout != nil {
 		specs.Rollout.Base, rest.Rollout.Base = rest.Rollout.Base, nil
@@ -107,21 +107,21 @@ func (t *Tree) hashSpecsAndRoot(h Hasher) {
 // without a Step, for example through faulty memory. Parts are numbered from 0. Recheck returns false if
 // there is no such part.
 func (t *Tree) Recheck(part int) bool {
-	if part >= t.size {
+	if part >= t.nodes.size {
 		return false
 	}
 	if part == 0 {
-		t.invalidateSpecs()
-		t.invalidateRest()
+		t.changes.invalidateSpecs()
+		t.changes.invalidateRest()
 	}
-	if numbered := t.size - t.named.countInstances(); part >= numbered {
-		t.invalidateDigest(t.named.instanceAt(part - numbered))
+	if numbered := t.nodes.size - t.named.countInstances(); part >= numbered {
+		t.changes.invalidateDigest(t.named.instanceAt(part - numbered))
 		return true
 	}
-	n := t.root
+	n := t.nodes.root
 	for n.ord != part {
 		n = n.children[sort.Search(len(n.children), func(i int) bool { return n.children[i].ord > part })-1]
 	}
-	t.invalidateDigest(n)
+	t.changes.invalidateDigest(n)
 	return true
 }

@@ -26,8 +26,8 @@ func (h jsonHasher) Hash(v any, more string) Digest {
 // changes with the state.
 func (r *rig) checkDigest(changed bool) {
 	r.Helper()
-	r.twin.root.walk(func(n *node) { n.digest, n.outdated = Digest{}, n.parent != nil })
-	r.twin.sumChildDigests()
+	r.twin.nodes.root.walk(func(n *node) { n.digest, n.outdated = Digest{}, n.parent != nil })
+	r.twin.changes.sumChildDigests()
 	kept, full := r.tree.Digest(jsonHasher{r}), r.twin.Digest(jsonHasher{r})
 	if changed && kept == r.digest {
 		r.Fatalf("%T%+v has changed the state, but not its digest (P9)", r.last, r.last)

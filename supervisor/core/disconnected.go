@@ -74,6 +74,14 @@ import (
 // twice the limit in the meantime. Nothing is reserved for a node whose agent is known to be gone. If an
 // Edit lowers a limit, a disconnected node gets the new limit when it is back.
 
+// reservations keeps the restarts that are reserved for nodes. The loans themselves are in restartState.
+type reservations struct {
+	*basics
+
+	// reserving is the set of children that have restarts reserved for a node.
+	reserving map[*node]bool
+}
+
 // maxTallies is the number of previous lives for which a child keeps a tally. If there is room, these
 // are all the lives that lost nodes may still report.
 const maxTallies = 4
@@ -151,26 +159,26 @@ func (n *node) localBudget() *tree.LocalBudget {
 // reserveRestarts subtracts the restarts that were delegated to host from n's restart limit. If
 // agentGone is set, they stay reserved until all restarts that the agent made have left every window.
 // Otherwise they stay reserved until the node returns.
-func (t *Tree) reserveRestarts(n *node, host string, agentGone bool) {
+func (rs *reservations) reserveRestarts(n *node, host string, agentGone bool) {
 	share := n.delegatedShare()
 	if share == 0 {
 		return
 	}
 	l := loan{Node: host, Share: share}
 	if agentGone {
-		l.Until = t.at.Time + n.parent.policy.MaxSeconds
+		l.Until = rs.at.Time + n.parent.policy.MaxSeconds
 	}
 	n.mutableRestartState().loans = append(n.readRestartState().loans, l)
-	t.reserving[n] = true
-	t.markChanged(n)
+	rs.reserving[n] = true
+	rs.changes.markChanged(n)
 }
 
 // onNodeReturned ends the reservations for a node, since the restarts that were delegated to it earlier are
 // void now.
-func (t *Tree) onNodeReturned(in tree.Returned) error {
+func (rs *reservations) onNodeReturned(in tree.Returned) error {
 	found := false
-	for _, n := range slices.SortedFunc(maps.Keys(t.reserving), compareStartOrder) {
-		found = t.endReservations(n, in) || found
+	for _, n := range slices.SortedFunc(maps.Keys(rs.reserving), compareStartOrder) {
+		found = rs.endReservations(n, in) || found
 	}
 	if !found {
 		return tree.ErrStale
@@ -179,11 +187,11 @@ func (t *Tree) onNodeReturned(in tree.Returned) error {
 }
 
 // endReservations ends n's reservations for the node that returned, and reports whether there were any.
-func (t *Tree) endReservations(n *node, in tree.Returned) (found bool) {
+func (rs *reservations) endReservations(n *node, in tree.Returned) (found bool) {
 	if n.parent == nil { // n was removed from the spec
 		return false
 	}
-	until := t.at.Time + n.parent.policy.MaxSeconds
+	until := rs.at.Time + n.parent.policy.MaxSeconds
 	kept := n.readRestartState().loans[:0]
 	for _, l := range n.readRestartState().loans {
 		switch {
@@ -196,16 +204,16 @@ func (t *Tree) endReservations(n *node, in tree.Returned) (found bool) {
 		}
 		kept = append(kept, l)
 	}
-	t.setReservedRestarts(n, kept)
+	rs.setReservedRestarts(n, kept)
 	if found {
-		t.markChanged(n)
+		rs.changes.markChanged(n)
 	}
 	return found
 }
 
 // Lent reports whether restarts are reserved for a node until it returns.
 func (t *Tree) Lent(host string) bool {
-	for n := range t.reserving { // order-free: any of them
+	for n := range t.reservations.reserving { // order-free: any of them
 		if n.hasReservationFor(host) {
 			return true
 		}
@@ -213,21 +221,21 @@ func (t *Tree) Lent(host string) bool {
 	return false
 }
 
-func (t *Tree) setReservedRestarts(n *node, loans []loan) {
+func (rs *reservations) setReservedRestarts(n *node, loans []loan) {
 	if len(loans) > 0 {
 		n.mutableRestartState().loans = loans
 	} else if n.restarts != nil {
 		n.restarts.loans = nil
-		delete(t.reserving, n)
+		delete(rs.reserving, n)
 	}
 }
 
 // nextReservationExpiry returns the first time at which a reservation has expired.
-func (t *Tree) nextReservationExpiry() (at time.Duration, ok bool) {
-	if t.oldRulesLackExpiry() {
+func (rs *reservations) nextReservationExpiry() (at time.Duration, ok bool) {
+	if rs.oldRulesLackExpiry() {
 		return 0, false
 	}
-	for n := range t.reserving { // order-free: the minimum
+	for n := range rs.reserving { // order-free: the minimum
 		for _, l := range n.readRestartState().loans {
 			if n.parent != nil && l.Until != 0 && (!ok || l.Until < at) {
 				at, ok = l.Until+1, true
@@ -238,22 +246,22 @@ func (t *Tree) nextReservationExpiry() (at time.Duration, ok bool) {
 }
 
 // expireReservations drops the reservations that have expired, so that new orders delegate these restarts again.
-func (t *Tree) expireReservations() {
-	if t.oldRulesLackExpiry() {
+func (rs *reservations) expireReservations() {
+	if rs.oldRulesLackExpiry() {
 		return
 	}
-	for _, n := range slices.SortedFunc(maps.Keys(t.reserving), compareStartOrder) {
+	for _, n := range slices.SortedFunc(maps.Keys(rs.reserving), compareStartOrder) {
 		before := n.restartBudget()
-		t.dropExpiredReservations(n)
+		rs.dropExpiredReservations(n)
 		if n.restartBudget() != before {
-			t.markChanged(n)
+			rs.changes.markChanged(n)
 		}
 	}
 }
 
-func (t *Tree) dropExpiredReservations(n *node) {
+func (rs *reservations) dropExpiredReservations(n *node) {
 	if n.readRestartState().loans != nil {
-		t.setReservedRestarts(n, slices.DeleteFunc(n.readRestartState().loans, func(l loan) bool { return l.Until != 0 && l.Until < t.at.Time }))
+		rs.setReservedRestarts(n, slices.DeleteFunc(n.readRestartState().loans, func(l loan) bool { return l.Until != 0 && l.Until < rs.at.Time }))
 	}
 }
 
@@ -315,8 +323,8 @@ func (n *node) findRestartCount(e tree.Epoch) (count *int, host string) {
 // Cluster time stood still while there was no leader, so a restart may get a time before the start of
 // the life itself. That is correct: the restart leaves the window when a whole period has passed since
 // it happened, by any clock.
-func (t *Tree) onLocalRestarts(ev tree.ChildEvent) error {
-	n, err := t.findNode(ev.Path)
+func (es *events) onLocalRestarts(ev tree.ChildEvent) error {
+	n, err := es.nodes.findNode(ev.Path)
 	if err != nil {
 		return err
 	}
@@ -329,26 +337,26 @@ func (t *Tree) onLocalRestarts(ev tree.ChildEvent) error {
 	}
 	fresh := ev.Restarts - *count
 	*count = ev.Restarts
-	before := t.pruneWindow(n)
-	charged := t.addRestartsToWindow(n, ev.Ages[max(0, len(ev.Ages)-fresh):])
+	before := es.reservations.pruneWindow(n)
+	charged := n.addRestartsToWindow(es.at.Time, ev.Ages[max(0, len(ev.Ages)-fresh):])
 	if l := n.life; l.Epoch == ev.Epoch && l.mayHaveProcess() {
-		if t.rolloutGroupIfUpdating(n) != nil { // the next Advance fails the update
-			n.watch.Failed = t.textToStore(newMessage("spoilt.alone", plainText(host), cmp.Or(plainText(ev.Detail), newMessage("spoilt.ended"))))
+		if es.updater.rolloutGroupIfUpdating(n) != nil { // the next Advance fails the update
+			n.watch.Failed = es.textToStore(newMessage("spoilt.alone", plainText(host), cmp.Or(plainText(ev.Detail), newMessage("spoilt.ended"))))
 		}
-		t.applyLocalRestarts(n, before.Used == 0, fresh, charged)
+		es.lives.applyLocalRestarts(n, before.Used == 0, fresh, charged)
 	}
 	d := tree.Decision{
-		Stamp: t.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: ev.Epoch, Node: host,
+		Stamp: es.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: ev.Epoch, Node: host,
 		Cause: tree.Cause{Kind: tree.CauseAutonomy, Path: host, Detail: string(plainText(ev.Detail))}, Before: before, After: n.restartBudget(),
 		Sentence: string(describeLocalRestarts(n, fresh, ev)),
 	}
-	t.storeDecision(n, d)
+	es.journal.storeDecision(n, d)
 	return nil
 }
 
 // applyLocalRestarts updates n's life after its node has restarted it. The life is not up until the node
 // reports that it is.
-func (t *Tree) applyLocalRestarts(n *node, crashSeriesEnded bool, newRestarts, countedRestarts int) {
+func (ls *lives) applyLocalRestarts(n *node, crashSeriesEnded bool, newRestarts, countedRestarts int) {
 	l := n.life
 	if crashSeriesEnded {
 		l.Crashes = 0
@@ -359,18 +367,18 @@ func (t *Tree) applyLocalRestarts(n *node, crashSeriesEnded bool, newRestarts, c
 	if l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting {
 		l.Phase, l.Spawned, l.PID, l.Asked = tree.PhaseStarting, false, 0, false
 	}
-	t.setLife(n, l)
+	ls.setLife(n, l)
 }
 
 // addRestartsToWindow adds restarts with the given ages to n's window, and returns how many it added. If
 // the window then exceeds the limit, it keeps the newest restarts: it is full either way.
-func (t *Tree) addRestartsToWindow(n *node, ages []time.Duration) (added int) {
+func (n *node) addRestartsToWindow(now time.Duration, ages []time.Duration) (added int) {
 	b, window := n.restartBudget(), n.mutableWindow()
 	for _, age := range ages {
 		if age > b.Period {
 			continue
 		}
-		at := max(0, t.at.Time-max(0, age))
+		at := max(0, now-max(0, age))
 		i, _ := slices.BinarySearch(*window, at)
 		*window = slices.Insert(*window, i, at)
 		added++

@@ -24,7 +24,7 @@ func TestNoWindowIsExceeded(t *testing.T) {
 	reach.Check(t, func(rt *rapid.T) {
 		s := newSea(rt)
 		for range rapid.IntRange(50, 300).Draw(rt, "steps") {
-			if s.random(rt); s.tree.failed {
+			if s.random(rt); s.tree.nodes.failed {
 				escalated.Add(1)
 				break
 			}
@@ -138,7 +138,7 @@ func (s *sea) random(rt *rapid.T) {
 	default:
 		deaf := rapid.IntRange(0, 3).Draw(rt, "deaf") == 0
 		if l := n.lives[path]; deaf && l != nil && l.runs && !s.apart(n) && rapid.IntRange(0, 2).Draw(rt, "asked") == 0 {
-			switch paused := s.tree.byPath[path].effectivePause() != nil; { // the node does not hear of it in time
+			switch paused := s.tree.nodes.byPath[path].effectivePause() != nil; { // the node does not hear of it in time
 			case paused:
 			case rapid.Bool().Draw(rt, "pause"):
 				s.pause(path)
@@ -147,7 +147,7 @@ func (s *sea) random(rt *rapid.T) {
 			}
 		}
 		s.end(n, path, deaf)
-		if s.tree.byPath[path].pause != nil && rapid.Bool().Draw(rt, "short") {
+		if s.tree.nodes.byPath[path].pause != nil && rapid.Bool().Draw(rt, "short") {
 			s.resume(path)
 		}
 	}
@@ -189,13 +189,13 @@ func (s *sea) reset(path string) {
 
 // pause and resume are an operator's; a node that is cut off hears of them late.
 func (s *sea) pause(path string) {
-	if n := s.tree.byPath[path]; !s.leaderless && n.pause == nil {
+	if n := s.tree.nodes.byPath[path]; !s.leaderless && n.pause == nil {
 		s.put(tree.Pause{Path: path, By: "ann"})
 	}
 }
 
 func (s *sea) resume(path string) {
-	if n := s.tree.byPath[path]; !s.leaderless && n.pause != nil {
+	if n := s.tree.nodes.byPath[path]; !s.leaderless && n.pause != nil {
 		s.put(tree.Resume{Path: path, By: "ann"})
 	}
 }
@@ -227,11 +227,11 @@ func (s *sea) restarted(path string, a answer) {
 	all[a] = s.real
 	used := 0
 	for _, at := range all {
-		if at >= s.real-s.tree.spec.RestartPolicy.MaxSeconds && at >= s.resets[path] {
+		if at >= s.real-s.tree.nodes.spec.RestartPolicy.MaxSeconds && at >= s.resets[path] {
 			used++
 		}
 	}
-	if used > s.tree.spec.RestartPolicy.MaxRestarts {
+	if used > s.tree.nodes.spec.RestartPolicy.MaxRestarts {
 		s.Fatalf("%s was restarted %d times within a period (P3)", path, used)
 	}
 }
@@ -342,7 +342,7 @@ func (s *sea) tell(n *isle, path string) {
 	}
 	if len(l.at) > l.told {
 		ev := tree.ChildEvent{Path: path, Epoch: l.epoch, Type: tree.EventRestarted, Restarts: len(l.at)}
-		ev.Ages = (&tree.LocalBudget{Period: s.tree.spec.RestartPolicy.MaxSeconds}).Recent(s.ages(l))
+		ev.Ages = (&tree.LocalBudget{Period: s.tree.nodes.spec.RestartPolicy.MaxSeconds}).Recent(s.ages(l))
 		l.told = len(l.at)
 		s.put(ev)
 		s.put(ev)
@@ -453,5 +453,5 @@ func TestReservationsDoNotExpireBelowLevel5(t *testing.T) {
 	p := newPlayerAt(t, 4, "shop update=1:100s:10m\n  a", "boot", "lose n1 restarted apart keep=(shop/a)")
 	p.edit("shop update=1:100s:10m\n  a\n  b")
 	p.play("settle now", "at 100s", "advance")
-	p.expect("1", len(p.tree.reserving))
+	p.expect("1", len(p.tree.reservations.reserving))
 }

@@ -20,11 +20,41 @@
 //     own supervisor. If the root gives up, the tree has failed and everything is stopped.
 //     ChildSpec.OnExhausted can change this for a child.
 //
+// # The parts of a Tree
+//
+// A Tree passes each input to one of its parts, and answers questions from their state. Each part is a struct whose fields
+// name the other parts that it uses (parts.go). A part uses only parts above it in this table, except that updater calls turns.
+//
+//	basics, for all parts
+//	  stepEnv, nodeIndex      the time and the level; the spec and the nodes by path
+//	  changeSet, journal      changed children and digests; decisions and histories
+//	state and questions
+//	  namedPools, hostIndex   named instances; lives by node of the cluster
+//	  orderQueue              lives that wait for an order
+//	  reservations, retries   restarts reserved for nodes; series of retries
+//	  plans, revisions        planned restarts and moves; previous specs
+//	  otherTrees              trees before and after this one
+//	  startOrder              starts_after
+//	  extraInstances, forms   extra instances for start_first; changes of form
+//	  updates                 the rollout
+//	  composeProject          migrations and the first deploy
+//	  pools                   sizes, each_node members and secrets
+//	  deployWaits, trials     what a deploy waits for; whose failure counts
+//	rules
+//	  lives, jobs             one life; the runs of a job
+//	  orders                  when a life may start or stop
+//	  supervision             strategies, restart limits and escalation
+//	  editor                  rebuilds the nodes
+//	  updater, turns          updates and rollbacks; whose turn it is
+//	  pauses, nodeLosses      inputs about pauses and lost nodes
+//	  events, operator        inputs from nodes and from operators
+//	  library                 inputs from the Go library
+//
 // # Where to read on
 //
 // Each subject is explained at the top of its file:
 //
-//   - life.go, blocked.go: how a group stops and starts in order, across many machines
+//   - life.go, orders.go, blocked.go: how a group stops and starts in order, across many machines
 //   - stop_order.go: how the workers of one stop or delete wait for their clients
 //   - unhealthy.go: workers that their node is stopping for a failed liveness check
 //   - nodeloss.go: lost nodes, leases and exclusive children

@@ -19,63 +19,63 @@ import (
 // A forced drain moves all workers at once, except for the last two kinds.
 
 // onDrain makes the lives on a node stop there and start elsewhere.
-func (t *Tree) onDrain(in tree.Drain) error {
+func (tn *turns) onDrain(in tree.Drain) error {
 	cause := tree.Cause{Kind: tree.CauseDrain, Path: in.Node, Detail: cmp.Or(in.Why, string(newMessage("draining")))}
 	byOperator := in.Why == ""
 	var leaving []*node
-	for _, n := range t.workersOnHost(in.Node) {
+	for _, n := range tn.hosts.workersOnHost(in.Node) {
 		if in.Why != "" {
-			t.rememberDeparture(n)
+			tn.lives.rememberDeparture(n)
 		}
 		switch p := n.effectivePause(); {
 		case p != nil && n.life.Phase != tree.PhaseStopping:
-			t.recordDecision(n, tree.VerdictWait, cause, newMessage("stays.drained", p.Text()))
-		case byOperator && t.waitsForEvict(n, in.Force):
+			tn.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("stays.drained", p.Text()))
+		case byOperator && tn.waitsForEvict(n, in.Force):
 		case n.life.Phase != tree.PhaseStopping:
 			leaving = append(leaving, n)
 		default:
 			l := n.life
 			l.Stay, l.Lingers = false, l.Lingers && byOperator && !in.Force
 			l.Spared = l.Spared && byOperator && !in.Force
-			t.setLife(n, l)
+			tn.lives.setLife(n, l)
 		}
 	}
 	switch {
 	case byOperator && !in.Force:
-		t.planDrain(leaving, cause)
+		tn.planDrain(leaving, cause)
 	case in.Why != "": // use the same reason as if the node were lost a moment later
-		t.restartDisplaced(leaving, startOptions{reason: "failover:" + in.Node}, cause)
+		tn.supervision.restartDisplaced(leaving, startOptions{reason: "failover:" + in.Node}, cause)
 	default:
-		t.restartDisplaced(leaving, startOptions{reason: string(tree.CauseDrain)}, cause)
+		tn.supervision.restartDisplaced(leaving, startOptions{reason: string(tree.CauseDrain)}, cause)
 	}
 	return nil
 }
 
 // waitsForEvict reports whether n stays on a node that an operator drains, until the leader says that it may leave.
-func (t *Tree) waitsForEvict(n *node, force bool) bool {
-	if t.oldRulesLackTurns() {
+func (tn *turns) waitsForEvict(n *node, force bool) bool {
+	if tn.oldRulesLackTurns() {
 		return false
 	}
 	if n.job != nil || n.parent == nil || n.life.isAtRest() {
 		return false
 	}
-	return n.home != "" || n.hasVolumes() || t.spec.HasServiceRules() && !force
+	return n.home != "" || n.hasVolumes() || tn.nodes.spec.HasServiceRules() && !force
 }
 
 // planDrain plans the moves of workers that leave a drained node. Jobs have their own rules.
-func (t *Tree) planDrain(workers []*node, cause tree.Cause) {
-	t.planMoves(t.handleDisplacedJobs(workers, cause), "", cause)
+func (tn *turns) planDrain(workers []*node, cause tree.Cause) {
+	tn.planMoves(tn.jobs.handleDisplacedJobs(workers, cause), "", cause)
 }
 
 // onEvict moves the given lives off their node. It ignores those that are over or paused, or already wait to move.
-func (t *Tree) onEvict(in tree.Evict) error {
+func (tn *turns) onEvict(in tree.Evict) error {
 	cause := tree.Cause{Kind: cmp.Or(in.Cause, tree.CauseNodes), Path: in.Node, Detail: string(plainText(in.Why))}
 	if in.Cause == tree.CauseDrain {
 		cause.Detail = string(newMessage("draining"))
 	}
 	var leaving, eachNode []*node
 	for _, life := range in.Lives {
-		switch n := t.byPath[life.Path]; {
+		switch n := tn.nodes.byPath[life.Path]; {
 		case n == nil || n.life.Epoch != life.Epoch || n.life.Node != in.Node || !n.mayBeEvicted():
 		case n.home == "":
 			leaving = append(leaving, n)
@@ -87,9 +87,9 @@ func (t *Tree) onEvict(in tree.Evict) error {
 		return tree.ErrStale
 	}
 	slices.SortFunc(leaving, compareStartOrder)
-	t.restartDisplaced(eachNode, startOptions{reason: string(tree.CauseDrain)}, cause)
-	t.stopSparingVolumeUsers(leaving)
-	t.planMoves(leaving, in.To, cause)
+	tn.supervision.restartDisplaced(eachNode, startOptions{reason: string(tree.CauseDrain)}, cause)
+	tn.compose.stopSparingVolumeUsers(leaving)
+	tn.planMoves(leaving, in.To, cause)
 	return nil
 }
 
@@ -110,9 +110,9 @@ func (n *node) isEvictable() bool {
 // The request of an each_node instance has a Home, and that of another worker with volumes has a Volume. busy
 // reports whether the node has a worker or a job that is neither paused nor an each_node instance.
 func (t *Tree) Evictable(host string) (reqs []tree.Request, busy bool) {
-	for _, n := range t.workersOnHost(host) {
+	for _, n := range t.hosts.workersOnHost(host) {
 		busy = busy || n.home == "" && (n.effectivePause() == nil || n.life.Phase == tree.PhaseStopping)
-		if t.byPath[n.path] == n && n.mayBeEvicted() {
+		if t.nodes.byPath[n.path] == n && n.mayBeEvicted() {
 			reqs = append(reqs, n.placementRequest())
 		}
 	}
@@ -122,7 +122,7 @@ func (t *Tree) Evictable(host string) (reqs []tree.Request, busy bool) {
 // Departing returns the requests that workers will make once they have left their node, in start order. It covers all
 // planned moves, and the workers that are stopping on one of the given nodes in order to start elsewhere.
 func (t *Tree) Departing(hosts ...string) (reqs []tree.Request) {
-	for _, n := range t.plannedWorkers() {
+	for _, n := range t.plans.plannedWorkers() {
 		if n.waitsToMove() {
 			r := n.placementRequest()
 			r.Only, r.Avoid = n.plannedMove().To, []string{n.life.Node}
@@ -132,7 +132,7 @@ func (t *Tree) Departing(hosts ...string) (reqs []tree.Request) {
 		}
 	}
 	for _, host := range hosts {
-		for _, n := range t.workersOnHost(host) {
+		for _, n := range t.hosts.workersOnHost(host) {
 			if n.home == "" && n.plannedMove() == nil && n.isStoppingToMove() {
 				reqs = append(reqs, n.placementRequest())
 			}

@@ -21,7 +21,7 @@ func TestEachEncryptedVisitsEveryValueThatMayBeNeeded(t *testing.T) {
 	for _, id := range []string{"earlier", "current"} {
 		w.must(tree.Edit{Spec: webSpec(0, withEncrypted(id), func(s *tree.Spec) { s.Children[0].ID = "api" })})
 	}
-	w.tree.versions = w.tree.versions[2:] // as if the first two revisions were no longer kept
+	w.tree.revisions.versions = w.tree.revisions.versions[2:] // as if the first two revisions were no longer kept
 	seen := make(map[string]bool)
 	w.tree.EachEncrypted(func(_, name string) { seen[name] = true })
 	if got := slices.Sorted(maps.Keys(seen)); !slices.Equal(got, []string{"t/@base", "t/@current", "t/@earlier", "t/@stopping"}) {

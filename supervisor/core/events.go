@@ -2,6 +2,24 @@ package core
 
 import "github.com/selfware/selfware/tree"
 
+// events handles what nodes report about lives, and the placement of a life.
+type events struct {
+	*basics
+	reservations *reservations
+	plans        *plans
+	otherTrees   *otherTrees
+	updates      *updates
+	compose      *composeProject
+	trials       *trials
+	lives        *lives
+	jobs         *jobs
+	supervision  *supervision
+	updater      *updater
+	turns        *turns
+	pauses       *pauses
+	losses       *nodeLosses
+}
+
 // LocalEvent is a ChildEvent for a Local. It carries the child, which saves a lookup by path.
 type LocalEvent struct {
 	tree.ChildEvent
@@ -11,84 +29,84 @@ type LocalEvent struct {
 // onEvent handles an event that an agent reported about a life. If the child has another life by now,
 // the event is stale; this discards duplicate, late and reordered reports. nodeUsable says whether the
 // node can run the next life.
-func (t *Tree) onEvent(ev tree.ChildEvent, nodeUsable bool) error {
+func (es *events) onEvent(ev tree.ChildEvent, nodeUsable bool) error {
 	if ev.Type == tree.EventRestarted {
-		return t.onLocalRestarts(ev)
+		return es.onLocalRestarts(ev)
 	}
-	if n := t.outgoing[ev.Path]; n != nil {
-		return t.onWorkerEvent(n, ev, nodeUsable)
+	if n := es.nodes.outgoing[ev.Path]; n != nil {
+		return es.onWorkerEvent(n, ev, nodeUsable)
 	}
-	n, err := t.findNode(ev.Path)
+	n, err := es.nodes.findNode(ev.Path)
 	if err != nil {
 		return err
 	}
-	return t.onWorkerEvent(n, ev, nodeUsable)
+	return es.onWorkerEvent(n, ev, nodeUsable)
 }
 
-func (t *Tree) onWorkerEvent(n *node, ev tree.ChildEvent, nodeUsable bool) error {
-	if t.oldRulesApply() {
-		t.dropUnknownEventFields(&ev)
+func (es *events) onWorkerEvent(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+	if es.oldRulesApply() {
+		es.dropUnknownEventFields(&ev)
 	}
 	if !n.isWorker() || n.life.Epoch != ev.Epoch || !n.life.mayHaveProcess() || n.life.Stranded || ev.Restarts < n.life.Alone {
 		return tree.ErrStale
 	}
 	if reportsUnhealthy(&ev) {
-		return t.onUnhealthy(n, ev)
+		return es.lives.onUnhealthy(n, ev)
 	}
 	switch ev.Type {
 	case tree.EventSpawned:
-		return t.onSpawned(n, ev)
+		return es.onSpawned(n, ev)
 	case tree.EventStarted:
-		return t.onStarted(n, ev)
+		return es.onStarted(n, ev)
 	case tree.EventExited, tree.EventCrashed:
-		if !n.job.hasRunInProgress() || !t.onRunEnd(n, ev) {
-			t.onEnd(n, ev, nodeUsable)
+		if !n.job.hasRunInProgress() || !es.jobs.onRunEnd(n, ev) {
+			es.onEnd(n, ev, nodeUsable)
 		}
 		return nil
 	case tree.EventFenced:
-		t.onFenced(n, ev)
+		es.losses.onFenced(n, ev)
 		return nil
 	case tree.EventAsked:
 		if ev.Silent {
-			return t.onMissingHeartbeat(n, nodeUsable)
+			return es.onMissingHeartbeat(n, nodeUsable)
 		}
-		return t.onChildRequest(n, ev, nodeUsable)
+		return es.onChildRequest(n, ev, nodeUsable)
 	}
 	return refusalError("event", plainText(ev.Type))
 }
 
-func (t *Tree) onSpawned(n *node, ev tree.ChildEvent) error {
+func (es *events) onSpawned(n *node, ev tree.ChildEvent) error {
 	l := n.life
 	prepared := len(n.spec.Program.BeforeStart) > 0 && l.PID == 0 && ev.PID != 0 // the first event was for the before_start hook
 	if l.Phase != tree.PhaseStarting || l.Spawned && !prepared {
 		return tree.ErrStale
 	}
 	l.Spawned, l.PID = true, ev.PID
-	t.setLife(n, l)
+	es.lives.setLife(n, l)
 	return nil
 }
 
-func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
+func (es *events) onStarted(n *node, ev tree.ChildEvent) error {
 	l := n.life
 	if ev.NewPID && l.Phase == tree.PhaseRunning && l.PID != ev.PID {
 		l.PID = ev.PID
-		t.setLife(n, l)
+		es.lives.setLife(n, l)
 		return nil
 	}
 	if !ev.NewPID && l.Phase == tree.PhaseRunning {
-		return t.onReadiness(n, ev.NotReady)
+		return es.lives.onReadiness(n, ev.NotReady)
 	}
 	if l.Phase != tree.PhaseStarting {
 		return tree.ErrStale
 	}
 	l.Phase, l.Spawned, l.PID = tree.PhaseRunning, true, ev.PID
-	t.setLife(n, l)
+	es.lives.setLife(n, l)
 	if ev.NotReady != "" {
-		_ = t.onReadiness(n, ev.NotReady) // it has just begun to serve, so this is not stale
-		n.life.WasUnready = l.WasUnready  // it has not really served
+		_ = es.lives.onReadiness(n, ev.NotReady) // it has just begun to serve, so this is not stale
+		n.life.WasUnready = l.WasUnready         // it has not really served
 	}
-	if !t.recordFirstStartCompactly(n, tree.VerdictUp) {
-		t.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("runs", numberText(ev.PID)))
+	if !es.journal.recordFirstStartCompactly(n, tree.VerdictUp) {
+		es.journal.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("runs", numberText(ev.PID)))
 	}
 	return nil
 }
@@ -96,12 +114,12 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 // onMissingHeartbeat restarts a worker that has never sent a heartbeat, since its node gives it a
 // different environment at the next start. No sibling restarts, and the restart does not count. Jobs and
 // temporary workers may start only once, so they are left to their liveness check.
-func (t *Tree) onMissingHeartbeat(n *node, nodeUsable bool) error {
-	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked || !n.isRestartableWorker() {
+func (es *events) onMissingHeartbeat(n *node, nodeUsable bool) error {
+	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || es.otherTrees.startsBlocked || !n.isRestartableWorker() {
 		return tree.ErrStale
 	}
-	t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseUpdate)})
-	t.recordDecision(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseUpdate, Path: n.path}, newMessage("watchdog.silent"))
+	es.lives.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseUpdate)})
+	es.journal.recordDecision(n, tree.VerdictRestart, tree.Cause{Kind: tree.CauseUpdate, Path: n.path}, newMessage("watchdog.silent"))
 	return nil
 }
 
@@ -146,99 +164,99 @@ func (n *node) classifyEnd(ev *tree.ChildEvent) endOutcome {
 //   - Its machine was out of memory: it restarts, even if the restart limit is reached
 //     (restartAfterMachineOOM).
 //   - Otherwise the restart limit decides (handleFailure).
-func (t *Tree) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
+func (es *events) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
 	l := n.life
-	if t.host == "" { // a tree in one process has no node that could be disconnected
+	if es.host == "" { // a tree in one process has no node that could be disconnected
 		n.saveRestartTally(l)
 	}
-	t.noteLateFinish(n, &ev)
+	es.compose.noteLateFinish(n, &ev)
 	if l.Phase == tree.PhaseStopping {
-		t.onStopConfirmed(n, ev, nodeUsable)
+		es.lives.onStopConfirmed(n, ev, nodeUsable)
 		return
 	}
 	if ev.Unfit {
-		t.onNodeCannotStart(n, ev)
+		es.onNodeCannotStart(n, ev)
 		return
 	}
 	e, unpaused := n.classifyEnd(&ev), n.effectivePause() == nil
-	if t.nowhere != nil && t.nowhere.Others != "" {
-		e.cause.Detail = string(newMessage("unfit.nowhere", text(e.cause.Detail), text(t.nowhere.Others)))
+	if es.nowhere != nil && es.nowhere.Others != "" {
+		e.cause.Detail = string(newMessage("unfit.nowhere", text(e.cause.Detail), text(es.nowhere.Others)))
 	}
-	if !unpaused && (!e.final || t.hasPostponedSpec(n)) {
-		t.onEndWhilePaused(n, ev, e.cause, e.verdict, !e.final)
+	if !unpaused && (!e.final || es.updates.hasPostponedSpec(n)) {
+		es.pauses.onEndWhilePaused(n, ev, e.cause, e.verdict, !e.final)
 		return
 	}
-	trial := t.rolloutGroupIfUpdating(n)
+	trial := es.updater.rolloutGroupIfUpdating(n)
 	if trial == nil && unpaused && !e.finished {
-		trial = t.reopenTrialAfterCrash(n, &ev)
+		trial = es.updater.reopenTrialAfterCrash(n, &ev)
 	}
-	unproven := t.runsUnprovenChange(n)
+	unproven := es.trials.runsUnprovenChange(n)
 	if !e.finished {
-		t.failPlannedRestart(n, text(e.cause.Detail))
+		es.plans.failPlannedRestart(n, text(e.cause.Detail))
 	}
 	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
 	if !nodeUsable {
 		l.Last, l.Node = l.Node, ""
 	}
 	if trial != nil && unpaused && !e.finished {
-		t.setLife(n, l)
-		if t.onTrialFailed(n, trial, e.cause, ev.Wrote) {
+		es.lives.setLife(n, l)
+		if es.updater.onTrialFailed(n, trial, e.cause, ev.Wrote) {
 			return
 		}
 	}
 	switch {
 	case unproven && !e.final:
-		t.setLife(n, l)
-		t.restartOnTrial(n, e.cause)
+		es.lives.setLife(n, l)
+		es.supervision.restartOnTrial(n, e.cause)
 	case unpaused && !unproven && (ev.Fatal || e.verdict == tree.VerdictEscalate): // regardless of the restart limit
-		t.setLife(n, l)
+		es.lives.setLife(n, l)
 		e.cause.Kind = tree.CauseFatal
-		t.giveUp(n, e.cause, t.pruneWindow(n))
+		es.supervision.giveUp(n, e.cause, es.reservations.pruneWindow(n))
 	case e.final:
-		t.endWithoutRestart(n, e)
+		es.supervision.endWithoutRestart(n, e)
 	case ev.OOM == tree.OOMMachine:
-		t.setLife(n, l)
-		t.restartAfterMachineOOM(n, e.cause, e.verdict == tree.VerdictMove)
+		es.lives.setLife(n, l)
+		es.supervision.restartAfterMachineOOM(n, e.cause, e.verdict == tree.VerdictMove)
 	default:
-		t.setLife(n, l)
-		t.handleFailure(n, e.cause, e.verdict == tree.VerdictMove)
+		es.lives.setLife(n, l)
+		es.supervision.handleFailure(n, e.cause, e.verdict == tree.VerdictMove)
 	}
 }
 
 // endWithoutRestart marks a worker that is not restarted as finished or failed.
-func (t *Tree) endWithoutRestart(n *node, e endOutcome) {
+func (sv *supervision) endWithoutRestart(n *node, e endOutcome) {
 	if e.verdict == tree.VerdictFinish || e.verdict == tree.VerdictFail {
 		e.cause.Kind = tree.CauseWord
 	}
 	switch {
 	case e.verdict == tree.VerdictFinish:
-		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.said"))
+		sv.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.said"))
 	case e.verdict == tree.VerdictFail:
-		t.endWorkerForGood(n, tree.VerdictFail, e.cause, newMessage("failed.said"))
+		sv.endWorkerForGood(n, tree.VerdictFail, e.cause, newMessage("failed.said"))
 	case e.finished && e.daemonized:
-		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.left", text(n.spec.RestartType)))
+		sv.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished.left", text(n.spec.RestartType)))
 	case e.finished:
-		t.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished", text(n.spec.RestartType)))
+		sv.endWorkerForGood(n, tree.VerdictFinish, e.cause, newMessage("finished", text(n.spec.RestartType)))
 	default:
-		t.endWorkerForGood(n, tree.VerdictFail, e.cause, newMessage("failed.temporary"))
+		sv.endWorkerForGood(n, tree.VerdictFail, e.cause, newMessage("failed.temporary"))
 	}
 }
 
 // onStopConfirmed handles the end of a life that was ordered to stop. As in OTP, this is not a failure.
 // If the node cannot run the next life, for example because its lease has run out, that life is placed
 // again.
-func (t *Tree) onStopConfirmed(n *node, ev tree.ChildEvent, nodeUsable bool) {
+func (ls *lives) onStopConfirmed(n *node, ev tree.ChildEvent, nodeUsable bool) {
 	host := n.life.Node
 	if !ev.Ordered && !(n.life.Then == tree.PhasePending && n.life.Stay) {
-		t.reserveRestarts(n, host, false) // the node may restart the child itself
+		ls.reservations.reserveRestarts(n, host, false) // the node may restart the child itself
 	}
-	t.finishStop(n, !nodeUsable)
-	t.recordDecisionOn(n, host, tree.VerdictStopped, tree.Cause{Kind: tree.CauseOrdered, Detail: string(describeEnd(ev))}, newMessage("stopped"))
+	ls.finishStop(n, !nodeUsable)
+	ls.journal.recordDecisionOn(n, host, tree.VerdictStopped, tree.Cause{Kind: tree.CauseOrdered, Detail: string(describeEnd(ev))}, newMessage("stopped"))
 }
 
 // onAssign gives a node to a life that waits for one.
-func (t *Tree) onAssign(in tree.Assign) error {
-	n, err := t.findNode(in.Path)
+func (es *events) onAssign(in tree.Assign) error {
+	n, err := es.nodes.findNode(in.Path)
 	if err != nil {
 		return err
 	}
@@ -256,10 +274,10 @@ func (t *Tree) onAssign(in tree.Assign) error {
 		l.Moves++
 		l.Crashes = 0
 	}
-	t.settleDeparture(n, in.Node)
+	es.lives.settleDeparture(n, in.Node)
 	l.Phase, l.Node, l.Avoid, l.Only = tree.PhaseStarting, in.Node, nil, ""
-	t.setLife(n, l)
-	t.recordDecision(n, tree.VerdictPlace, tree.Cause{Kind: tree.CausePlacement, Detail: string(plainText(in.Why))}, newMessage("placed"))
+	es.lives.setLife(n, l)
+	es.journal.recordDecision(n, tree.VerdictPlace, tree.Cause{Kind: tree.CausePlacement, Detail: string(plainText(in.Why))}, newMessage("placed"))
 	return nil
 }
 
@@ -283,35 +301,4 @@ func describeEnd(ev tree.ChildEvent) text {
 		return newMessage("end.code", numberText(ev.Code))
 	}
 	return newMessage("end.unstarted")
-}
-
-// recordDecision records a decision about n, with n's current node, epoch and restart window.
-func (t *Tree) recordDecision(n *node, v tree.Verdict, c tree.Cause, sentence text) {
-	t.recordDecisionOn(n, n.life.Node, v, c, sentence)
-}
-
-// recordDecisionOn is like recordDecision, but names host as the node.
-func (t *Tree) recordDecisionOn(n *node, host string, v tree.Verdict, c tree.Cause, sentence text) {
-	b := n.restartBudget()
-	d := tree.Decision{
-		Stamp: t.at, Path: n.path, Verdict: v, Epoch: n.life.Epoch, Node: host,
-		Cause: c, Before: b, After: b, Sentence: string(sentence),
-	}
-	if n.life.isRestarting() {
-		d.Epoch = n.life.Next
-	}
-	t.storeDecision(n, d)
-}
-
-// storeDecision adds d to n's history and to the result of the current Step.
-func (t *Tree) storeDecision(n *node, d tree.Decision) {
-	n.life.Reason = ""
-	if t.oldRulesStoreSentences() {
-		t.renderInFirstWording(n, &d)
-	}
-	t.addToHistory(n, &d)
-	if !t.rootDecisionsOnly || n == t.root {
-		t.out = append(t.out, d)
-	}
-	t.markChanged(n)
 }

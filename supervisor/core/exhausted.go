@@ -22,20 +22,20 @@ import "github.com/selfware/selfware/tree"
 
 // applyOnExhausted handles a child that cannot be kept running, as its on_exhausted says. before is its
 // restart window before the failure.
-func (t *Tree) applyOnExhausted(n *node, cause tree.Cause, before tree.Budget, elsewhere bool) {
+func (sv *supervision) applyOnExhausted(n *node, cause tree.Cause, before tree.Budget, elsewhere bool) {
 	switch x := n.spec.OnExhausted; {
 	case x == nil:
-		t.giveUp(n, cause, before)
+		sv.giveUp(n, cause, before)
 		return
-	case x.RetryAfter > 0 && n.isRetryingAt(t.at.Time, x.RetryMax) && n.latestRetry().isEarly():
-		t.restartAfterExactDelay(n, cause, before, t.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, newMessage("exhausted.early"))
+	case x.RetryAfter > 0 && n.isRetryingAt(sv.at.Time, x.RetryMax) && n.latestRetry().isEarly():
+		sv.restartAfterExactDelay(n, cause, before, sv.retries.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, newMessage("exhausted.early"))
 		return
 	case x.RetryAfter > 0:
 		why := newMessage("exhausted.retries")
-		if n.isRetryingAt(t.at.Time, x.RetryMax) {
+		if n.isRetryingAt(sv.at.Time, x.RetryMax) {
 			why = newMessage("exhausted.again")
 		}
-		t.restartAfterDelay(n, cause, before, t.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, why)
+		sv.restartAfterDelay(n, cause, before, sv.retries.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, why)
 		return
 	}
 	budget := newMessage("exhausted.budget")
@@ -43,11 +43,11 @@ func (t *Tree) applyOnExhausted(n *node, cause tree.Cause, before tree.Budget, e
 		budget = ""
 	}
 	if n.isWorker() {
-		t.endWorkerForGood(n, tree.VerdictFail, cause, newMessage("exhausted", budget))
+		sv.endWorkerForGood(n, tree.VerdictFail, cause, newMessage("exhausted", budget))
 		return
 	}
-	t.endSubtree(n, tree.PhaseFailed)
-	t.recordFinalEnd(n, tree.VerdictFail, cause, newMessage("exhausted", budget))
+	sv.endSubtree(n, tree.PhaseFailed)
+	sv.recordFinalEnd(n, tree.VerdictFail, cause, newMessage("exhausted", budget))
 }
 
 // hasGivenUp reports whether the supervisor n is down for good because of its on_exhausted.
@@ -57,8 +57,8 @@ func (n *node) hasGivenUp() bool {
 
 // withoutRetryMax returns a copy of c in which no child has a RetryMax. Another RetryMax is no reason to start a child that
 // has ended for good, because it changes only the delays of retries.
-func (t *Tree) withoutRetryMax(c *tree.ChildSpec) *tree.ChildSpec {
-	if t.oldRulesStartForRetryMax() {
+func (env *stepEnv) withoutRetryMax(c *tree.ChildSpec) *tree.ChildSpec {
+	if env.oldRulesStartForRetryMax() {
 		return c
 	}
 	rest := *c
@@ -68,7 +68,7 @@ func (t *Tree) withoutRetryMax(c *tree.ChildSpec) *tree.ChildSpec {
 	}
 	rest.Children = nil
 	for i := range c.Children {
-		rest.Children = append(rest.Children, *t.withoutRetryMax(&c.Children[i]))
+		rest.Children = append(rest.Children, *env.withoutRetryMax(&c.Children[i]))
 	}
 	return &rest
 }
@@ -77,7 +77,7 @@ func (t *Tree) withoutRetryMax(c *tree.ChildSpec) *tree.ChildSpec {
 func (e *edit) startFixedSupervisors() {
 	for _, s := range e.fixedSupervisors {
 		if s.down == tree.PhaseFailed && !s.hasDownAncestor() { // otherwise it starts, or has started, with a supervisor above
-			e.t.restartSupervisor(s, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
+			e.supervision.restartSupervisor(s, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
 		}
 	}
 }

@@ -38,9 +38,9 @@ import "github.com/selfware/selfware/tree"
 
 // onChildRequest handles the request of a running child to be moved, or to be restarted because a watched file
 // has changed.
-func (t *Tree) onChildRequest(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+func (es *events) onChildRequest(n *node, ev tree.ChildEvent, nodeUsable bool) error {
 	if ev.Word == tree.VerdictRestart && len(n.spec.Program.WatchFiles) > 0 {
-		return t.onFilesChanged(n, ev, nodeUsable)
+		return es.turns.onFilesChanged(n, ev, nodeUsable)
 	}
 	l := n.life
 	if l.Phase == tree.PhaseStopping || l.Asked || !nodeUsable || n.job != nil {
@@ -53,19 +53,19 @@ func (t *Tree) onChildRequest(n *node, ev tree.ChildEvent, nodeUsable bool) erro
 		return refusalError("asks.each", text(n.path))
 	}
 	l.Asked = true
-	t.setLife(n, l)
+	es.lives.setLife(n, l)
 	cause := tree.Cause{Kind: tree.CauseWord, Path: n.path, Detail: string(ev.Said())}
 	if p := n.effectivePause(); p != nil {
-		t.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.paused", p.Text()))
+		es.journal.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.paused", p.Text()))
 		return nil
 	}
 	period := n.parent.policy.MaxSeconds
-	if n.readRestartState().askedUntil > 0 && t.at.Time <= n.readRestartState().askedUntil {
-		t.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.again", durationText(period)))
+	if n.readRestartState().askedUntil > 0 && es.at.Time <= n.readRestartState().askedUntil {
+		es.journal.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.again", durationText(period)))
 		return nil
 	}
-	n.mutableRestartState().askedUntil = t.at.Time + period
-	t.startNextLife(n, startOptions{avoid: []string{l.Node}, reason: "move"})
-	t.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("asks"))
+	n.mutableRestartState().askedUntil = es.at.Time + period
+	es.lives.startNextLife(n, startOptions{avoid: []string{l.Node}, reason: "move"})
+	es.journal.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("asks"))
 	return nil
 }

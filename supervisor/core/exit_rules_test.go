@@ -24,7 +24,7 @@ func (r *rig) checkWord(d tree.Decision) {
 	if ev.Type != tree.EventAsked {
 		return
 	}
-	if n := r.tree.byPath[d.Path]; n.effectivePause() != nil {
+	if n := r.tree.nodes.byPath[d.Path]; n.effectivePause() != nil {
 		if d.Verdict != tree.VerdictStay {
 			r.Fatalf("%s is paused, and this is decided: %+v", d.Path, d)
 		}
@@ -43,7 +43,7 @@ func (r *rig) checkWord(d tree.Decision) {
 func TestExitRequestIsBounded(t *testing.T) {
 	r := started(t, "shop one_for_one\n  a")
 	ds, err := r.step(tree.ChildEvent{
-		Path: "shop/a", Epoch: r.tree.byPath["shop/a"].life.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal,
+		Path: "shop/a", Epoch: r.tree.nodes.byPath["shop/a"].life.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal,
 		Word: tree.VerdictFail, Because: strings.Repeat("ü", 10_000),
 	})
 	if err != nil || len(ds) != 1 || len(ds[0].Sentence) > 2*tree.MaxBecause || !strings.HasSuffix(ds[0].Cause.Detail, "ü...") {
@@ -77,13 +77,13 @@ func TestExitRulesGoWithTheOrder(t *testing.T) {
 // present one's, which may ask itself.
 func TestAskAfterRestartByNode(t *testing.T) {
 	r := started(t, "shop one_for_one max=4 in=60s\n  a")
-	ref := tree.Ref{Path: "shop/a", Epoch: r.tree.byPath["shop/a"].life.Epoch}
+	ref := tree.Ref{Path: "shop/a", Epoch: r.tree.nodes.byPath["shop/a"].life.Epoch}
 	r.must(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventAsked, Word: tree.VerdictMove})
 	r.must(tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal, Ordered: true})
 	for range 3 {
 		r.obey([]string{"n1", "n2"})
 	}
-	life := func() life { return r.tree.byPath["shop/a"].life }
+	life := func() life { return r.tree.nodes.byPath["shop/a"].life }
 	ref.Epoch = life().Epoch
 	ask := tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventAsked, Word: tree.VerdictMove}
 	r.must(ask)

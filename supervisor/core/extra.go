@@ -14,7 +14,15 @@ import (
 //
 // If no node has room for it, it is removed too, and the instances stop first.
 
-// noRoomForExtras is the entry in Tree.extras of a child whose instances stop first, because an extra instance could
+// extraInstances knows which instances are extra. turns adds and removes them.
+type extraInstances struct {
+	*basics
+
+	// counts is Shape.Extra. It is replaced, never modified.
+	counts map[string]int
+}
+
+// noRoomForExtras is the entry in extraInstances.counts of a child whose instances stop first, because an extra instance could
 // not run. The entry is removed when all instances have had their turn, and by retryExtras.
 const noRoomForExtras = 0
 
@@ -25,27 +33,27 @@ type extraRequest struct {
 }
 
 // isExtra reports whether n is an extra instance.
-func (t *Tree) isExtra(n *node) bool {
-	return len(t.extras) > 0 && n.parent != nil && n.pos >= len(n.parent.children)-t.extras[n.parent.path]
+func (ex *extraInstances) isExtra(n *node) bool {
+	return len(ex.counts) > 0 && n.parent != nil && n.pos >= len(n.parent.children)-ex.counts[n.parent.path]
 }
 
 // startsFirst reports whether the instance n may stop only while an extra instance serves.
-func (t *Tree) startsFirst(n *node, p tree.UpdatePolicy) bool {
-	count, listed := t.extras[n.parent.path]
+func (ex *extraInstances) startsFirst(n *node, p tree.UpdatePolicy) bool {
+	count, listed := ex.counts[n.parent.path]
 	if n.home != "" || listed && count == noRoomForExtras || n.spec.StartFirstConflict(n.exclusive) != "" {
 		return false
 	}
 	if n.parent.spec.Children[0].StartFirstConflict(n.parent.exclusive) != "" { // the newest spec
 		return false
 	}
-	return p.Order == tree.StartFirst || p.Order == "" && t.spec.HasServiceRules() && len(n.spec.Program.Ports) > 0
+	return p.Order == tree.StartFirst || p.Order == "" && ex.nodes.spec.HasServiceRules() && len(n.spec.Program.Ports) > 0
 }
 
-// extrasForSpec returns the entries of t.extras that still apply under a spec.
-func (t *Tree) extrasForSpec(spec *tree.Spec) map[string]int {
-	kept := maps.Clone(t.extras)
+// extrasForSpec returns the counts of extra instances that still apply under a spec.
+func (ps *pools) extrasForSpec(spec *tree.Spec) map[string]int {
+	kept := maps.Clone(ps.extras.counts)
 	maps.DeleteFunc(kept, func(path string, _ int) bool {
-		c, exclusive := childAt(t.currentShape().WithScaledWorkers(t.compose.withOldForms(*spec)), path)
+		c, exclusive := childAt(ps.currentShape().WithScaledWorkers(ps.compose.withOldForms(*spec)), path)
 		return c == nil || !c.Many() || c.StartFirstConflict(exclusive) != ""
 	})
 	return kept
@@ -53,89 +61,88 @@ func (t *Tree) extrasForSpec(spec *tree.Spec) map[string]int {
 
 // retryExtras lets instances start first again although an extra instance could not run. Each Edit does that,
 // because a halted update may be replaced long after the lack of room has ended.
-func (t *Tree) retryExtras() {
-	if t.oldRulesLackExtraRetries() {
+func (ex *extraInstances) retryExtras() {
+	if ex.oldRulesLackExtraRetries() {
 		return
 	}
-	t.extras = maps.Clone(t.extras)
-	maps.DeleteFunc(t.extras, func(_ string, count int) bool { return count == noRoomForExtras })
+	ex.counts = maps.Clone(ex.counts)
+	maps.DeleteFunc(ex.counts, func(_ string, count int) bool { return count == noRoomForExtras })
 }
 
 // addExtra gives the supervisor of instances s one more extra instance.
-func (t *Tree) addExtra(s *node, r extraRequest) {
-	sh := t.shapeForSpec(&t.spec)
+func (tn *turns) addExtra(s *node, r extraRequest) {
+	sh := tn.pools.shapeForSpec(&tn.nodes.spec)
 	sh.Extra = map[string]int{}
-	maps.Copy(sh.Extra, t.extras)
+	maps.Copy(sh.Extra, tn.extras.counts)
 	sh.Extra[s.path]++
-	e := t.rebuildNodes(t.spec, sh, tree.Cause{Kind: tree.CauseExtra, Detail: string(newMessage("extra"))}, nil)
+	e := tn.editor.rebuildNodes(tn.nodes.spec, sh, tree.Cause{Kind: tree.CauseExtra, Detail: string(newMessage("extra"))}, nil)
 	e.triesUpdate = r.forUpdate
 	e.startAddedAndChanged(false)
 	switch n := s.children[len(s.children)-1]; {
 	case r.forUpdate:
-		n.watch = &watch{Since: t.at.Time}
+		n.watch = &watch{Since: tn.at.Time}
 	case r.restart != nil:
-		t.setPlannedRestart(n, &plannedRestart{Cause: *r.restart, Since: t.at.Time})
+		tn.plans.setPlannedRestart(n, &plannedRestart{Cause: *r.restart, Since: tn.at.Time})
 	}
-	t.recountRollout()
+	tn.updates.recountRollout()
 }
 
 // removeExtras removes the extra instances that are no longer needed, or that cannot run.
 func (p *schedule) removeExtras() {
-	t := p.t
-	for _, path := range slices.Sorted(maps.Keys(t.extras)) {
-		s := t.byPath[path]
-		regular := len(s.children) - t.extras[path]
-		needed := s.down == "" && slices.ContainsFunc(s.children[:regular], t.needsExtra)
+	for _, path := range slices.Sorted(maps.Keys(p.extras.counts)) {
+		s := p.nodes.byPath[path]
+		regular := len(s.children) - p.extras.counts[path]
+		needed := s.down == "" && slices.ContainsFunc(s.children[:regular], p.needsExtra)
 		switch extras := s.children[regular:]; {
-		case s.effectivePause() != nil, p.inStep && slices.ContainsFunc(extras, t.isRenewedInThisStep):
+		case s.effectivePause() != nil, p.inStep && slices.ContainsFunc(extras, p.isRenewedInThisStep):
 		case !needed:
-			p.add(func() { t.dropExtras(s, false) })
+			p.add(func() { p.dropExtras(s, false) })
 		case slices.ContainsFunc(extras, p.cannotServe):
-			p.add(func() { t.dropExtras(s, true) })
+			p.add(func() { p.dropExtras(s, true) })
 		}
 	}
 }
 
 // needsExtra reports whether a planned disruption of the instance n is under way or will follow without an approval.
-func (t *Tree) needsExtra(n *node) bool {
-	if n.watch != nil || t.planned[n] {
+func (tn *turns) needsExtra(n *node) bool {
+	if n.watch != nil || tn.plans.planned[n] {
 		return true
 	}
-	return n.nextSpec != nil && t.isInRollout(n) && !t.hasAllCanaries(t.rolloutGroupOf(n))
+	return n.nextSpec != nil && tn.updates.isInRollout(n) && !tn.updates.hasAllCanaries(tn.updates.rolloutGroupOf(n))
 }
 
 // cannotServe reports whether the extra instance n finds no node, or has ended although no change is to blame. While
 // it waits for a migration, it needs no node yet.
 func (p *schedule) cannotServe(n *node) bool {
-	needsNode := !p.t.hasDeployRules() || !p.t.isHeldBySibling(n)
+	needsNode := !p.compose.hasDeployRules() || !p.waits.isHeldBySibling(n)
 	return needsNode && p.findsNoRoom(n) || n.life.isAtRest() && !n.isOnTrial()
 }
 
 // dropExtras removes the extra instances of s. With noRoom, the other instances stop first from now on.
-func (t *Tree) dropExtras(s *node, noRoom bool) {
-	sh, why := t.shapeForSpec(&t.spec), "extra.done"
+func (tn *turns) dropExtras(s *node, noRoom bool) {
+	sh, why := tn.pools.shapeForSpec(&tn.nodes.spec), "extra.done"
 	delete(sh.Extra, s.path)
 	if noRoom {
 		sh.Extra[s.path], why = noRoomForExtras, "extra.no-room"
 	}
-	t.rebuildNodes(t.spec, sh, tree.Cause{Kind: tree.CauseExtra, Detail: string(newMessage(why))}, nil).startAddedAndChanged(false)
-	t.recountRollout()
+	tn.editor.rebuildNodes(tn.nodes.spec, sh, tree.Cause{Kind: tree.CauseExtra, Detail: string(newMessage(why))}, nil).startAddedAndChanged(false)
+	tn.updates.recountRollout()
 }
 
 // forgetExtrasBeforeRevert makes a revert remove the extra instances of a child, instead of restarting them, if no other
 // instance of the child has anything to roll back.
-func (t *Tree) forgetExtrasBeforeRevert() {
+func (ur *updater) forgetExtrasBeforeRevert() {
 	needsTurn := func(n *node) bool {
-		untouched := n.nextSpec != nil && int(n.previousRevision) == t.rollout.BaseRevision && !n.waitsForSecret()
-		return !t.isExtra(n) && (!untouched || t.planned[n])
+		untouched := n.nextSpec != nil && int(n.previousRevision) == ur.updates.rollout.BaseRevision && !n.waitsForSecret()
+		return !ur.extras.isExtra(n) && (!untouched || ur.plans.planned[n])
 	}
-	kept := maps.Clone(t.extras)
-	maps.DeleteFunc(kept, func(path string, _ int) bool { return !slices.ContainsFunc(t.byPath[path].children, needsTurn) })
-	t.extras = kept
+	kept := maps.Clone(ur.extras.counts)
+	maps.DeleteFunc(kept, func(path string, _ int) bool { return !slices.ContainsFunc(ur.nodes.byPath[path].children, needsTurn) })
+	ur.extras.counts = kept
 }
 
 // hasInstanceInRollout reports whether an instance of s, other than an extra instance, waits for its update or is
 // being updated.
-func (t *Tree) hasInstanceInRollout(s *node) bool {
-	return slices.ContainsFunc(s.children, func(n *node) bool { return (n.nextSpec != nil || n.watch != nil) && !t.isExtra(n) })
+func (ex *extraInstances) hasInstanceInRollout(s *node) bool {
+	return slices.ContainsFunc(s.children, func(n *node) bool { return (n.nextSpec != nil || n.watch != nil) && !ex.isExtra(n) })
 }

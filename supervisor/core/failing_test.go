@@ -81,13 +81,13 @@ func TestUnreadyWorkerIsFailingButASlowStartIsNot(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newShop(t, failingLevel, "a; b")
 			c.play(p)
-			a, since := p.tree.byPath["t/a"], p.tree.at.Time
+			a, since := p.tree.nodes.byPath["t/a"], p.tree.at.Time
 			p.tree.at.Time = since + c.patience - 1
-			p.expect("true", p.tree.isFailing(a) == (c.patience == 0))
+			p.expect("true", p.tree.trials.isFailing(a) == (c.patience == 0))
 			p.tree.at.Time++
-			p.expect("true", p.tree.isFailing(a))
+			p.expect("true", p.tree.trials.isFailing(a))
 			p.play("ready t/a")
-			p.expect("false", p.tree.isFailing(a))
+			p.expect("false", p.tree.trials.isFailing(a))
 		})
 	}
 }
@@ -131,7 +131,7 @@ func TestBrokenWorkerIsNoCanary(t *testing.T) {
 	p.edit(policy + "\n  a run=2\n  b run=2\n  side run=2")
 	p.playHistory("settle now, crash t/side, wait 10s")
 	r, _ := p.tree.Rollout()
-	p.expect("true [2] [v1]", r.Canary, p.tree.byPath["t/a"].spec.Program.Argv, p.tree.byPath["t/b"].spec.Program.Argv)
+	p.expect("true [2] [v1]", r.Canary, p.tree.nodes.byPath["t/a"].spec.Program.Argv, p.tree.nodes.byPath["t/b"].spec.Program.Argv)
 }
 
 func TestBrokenWorkerDoesNotHaltANewSecret(t *testing.T) {
@@ -145,7 +145,7 @@ func TestRollbackDoesNotSpreadAWrongSecret(t *testing.T) {
 	p.playHistory("wait 1m, secrets t/key=2, settle now, loop web/1")
 	other := p.child("t/web/2").Epoch
 	p.playHistory("apply web run=2 replicas=2 secret=t/key, settle now, loop web/1")
-	p.expect("reverting true", p.tree.rollout.Phase, p.child("t/web/2").Epoch == other)
+	p.expect("reverting true", p.tree.updates.rollout.Phase, p.child("t/web/2").Epoch == other)
 }
 
 func TestWhichRevisionAFailedAdditionRestores(t *testing.T) {
@@ -188,7 +188,7 @@ func TestCorrectionIsRolledBackOnlyIfThatHelps(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newProjectWith(t, failingLevel, c.services)
 			p.playHistory(c.steps)
-			p.expect(c.want, p.tree.rollout.Phase)
+			p.expect(c.want, p.tree.updates.rollout.Phase)
 		})
 	}
 }

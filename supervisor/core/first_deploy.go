@@ -20,33 +20,33 @@ const (
 )
 
 // hasDeployRules reports whether the rules for the deploys of a Compose project apply to the tree.
-func (t *Tree) hasDeployRules() bool {
-	if t.oldRulesLackDeployRules() {
+func (cp *composeProject) hasDeployRules() bool {
+	if cp.oldRulesLackDeployRules() {
 		return false
 	}
-	return t.compose.IsProject
+	return cp.IsProject
 }
 
 // isCorrecting reports whether the rollout is a correction.
-func (t *Tree) isCorrecting() bool {
-	return t.compose.IsProject && t.compose.FirstDeploy == firstDeployUnfinished && t.rollbackSpec() != nil
+func (cp *composeProject) isCorrecting() bool {
+	return cp.IsProject && cp.FirstDeploy == firstDeployUnfinished && cp.updates.rollbackSpec() != nil
 }
 
 // isCorrectionWorthRollback reports whether a correction that has failed has changed a service that worked before it. It is
 // false while a migration has never succeeded, because the rollback would run that migration again. failed may be nil.
-func (t *Tree) isCorrectionWorthRollback(failed *node) bool {
-	if t.oldRulesLackFailing() {
-		return t.hasServed(failed)
+func (tr *trials) isCorrectionWorthRollback(failed *node) bool {
+	if tr.oldRulesLackFailing() {
+		return tr.updates.hasServed(failed)
 	}
-	for _, path := range appendMigrationPaths(nil, t.spec.Name, t.rollout.Base.Children) {
-		if m := t.byPath[path]; m == nil || slices.ContainsFunc(m.workersInSubtree(), t.wasFailing) {
+	for _, path := range appendMigrationPaths(nil, tr.nodes.spec.Name, tr.updates.rollout.Base.Children) {
+		if m := tr.nodes.byPath[path]; m == nil || slices.ContainsFunc(m.workersInSubtree(), tr.wasFailing) {
 			return false
 		}
 	}
-	base := t.currentShape().Outline(*t.rollout.Base)
-	return slices.ContainsFunc(t.root.workersInSubtree(), func(n *node) bool {
+	base := tr.pools.currentShape().Outline(*tr.updates.rollout.Base)
+	return slices.ContainsFunc(tr.nodes.root.workersInSubtree(), func(n *node) bool {
 		was, _ := childAt(base, n.pathInSpec())
-		return was != nil && n.job == nil && !t.mustFinish(n) && !t.wasFailing(n) && !t.hasSameWorker(base, n.pathInSpec(), n.spec)
+		return was != nil && n.job == nil && !tr.startOrder.mustFinish(n) && !tr.wasFailing(n) && !tr.hasSameWorker(base, n.pathInSpec(), n.spec)
 	})
 }
 
@@ -64,38 +64,38 @@ func appendMigrationPaths(paths []string, parent string, children []tree.ChildSp
 }
 
 // haltCorrection halts a correction in place of its rollback.
-func (t *Tree) haltCorrection(cause tree.Cause, why text) {
-	t.haltRollout(cause, newMessage("halted.first", why))
-	if t.oldRulesLackFailing() {
-		t.continueTrialsOfServed()
+func (ur *updater) haltCorrection(cause tree.Cause, why text) {
+	ur.updates.haltRollout(cause, newMessage("halted.first", why))
+	if ur.oldRulesLackFailing() {
+		ur.updates.continueTrialsOfServed()
 	}
 }
 
 // trackFirstDeploy updates compose.FirstDeploy. A service counts as working once it has served for minReady.
-func (t *Tree) trackFirstDeploy(minReady time.Duration) {
-	if !t.hasDeployRules() || t.compose.FirstDeploy == firstDeployFinished || t.isCorrecting() {
+func (cp *composeProject) trackFirstDeploy(minReady time.Duration) {
+	if !cp.hasDeployRules() || cp.FirstDeploy == firstDeployFinished || cp.isCorrecting() {
 		return
 	}
-	if t.isFirstDeployUnfinished(minReady) {
-		t.compose.FirstDeploy = firstDeployUnfinished
+	if cp.isFirstDeployUnfinished(minReady) {
+		cp.FirstDeploy = firstDeployUnfinished
 	} else {
-		t.compose.FirstDeploy = firstDeployFinished
+		cp.FirstDeploy = firstDeployFinished
 	}
 }
 
 // isFirstDeployUnfinished reports whether an essential service has never started, or does not work with the first spec.
-func (t *Tree) isFirstDeployUnfinished(minReady time.Duration) bool {
-	hasReturned := t.compose.FirstDeploy == firstDeployUnfinished && t.isRollback()
-	hasFirstSpec := t.currentNumber() == 1 || hasReturned
-	return slices.ContainsFunc(t.root.workersInSubtree(), func(n *node) bool {
-		switch base := t.rollbackSpec(); {
-		case !t.isEssential(n):
+func (cp *composeProject) isFirstDeployUnfinished(minReady time.Duration) bool {
+	hasReturned := cp.FirstDeploy == firstDeployUnfinished && cp.revisions.isRollback()
+	hasFirstSpec := cp.revisions.currentNumber() == 1 || hasReturned
+	return slices.ContainsFunc(cp.nodes.root.workersInSubtree(), func(n *node) bool {
+		switch base := cp.updates.rollbackSpec(); {
+		case !cp.isEssential(n):
 			return false
 		case base != nil: // tracking began during this update, which may have added n
 			previous, _ := childAt(*base, n.pathInSpec())
 			return previous != nil && n.isServiceUnstarted()
 		}
-		return n.isServiceUnstarted() || hasFirstSpec && !t.hasWorked(n, minReady)
+		return n.isServiceUnstarted() || hasFirstSpec && !cp.hasWorked(n, minReady)
 	})
 }
 
@@ -107,40 +107,42 @@ func (n *node) isServiceUnstarted() bool {
 
 // isEssential reports whether the first deploy cannot finish without the worker n. A project whose sites serve has a
 // revision that is worth a rollback, even if another service is broken.
-func (t *Tree) isEssential(n *node) bool {
-	inFile, _ := childAt(t.spec, n.pathInSpec())
-	return n.job == nil && (len(t.routes) == 0 || len(inFile.Sites) > 0 || t.mustFinish(n))
+func (cp *composeProject) isEssential(n *node) bool {
+	inFile, _ := childAt(cp.nodes.spec, n.pathInSpec())
+	return n.job == nil && (len(cp.nodes.routes) == 0 || len(inFile.Sites) > 0 || cp.startOrder.mustFinish(n))
 }
 
 // hasWorked reports whether the worker n has finished, or is a service of which an instance has served for minReady.
 // A service that has crashed needs DefaultMinReady, because it may only be between two crashes.
-func (t *Tree) hasWorked(n *node, minReady time.Duration) bool {
-	if n.life.hasFinished() && n.nextSpec == nil || t.hasMigrated(n) {
+func (cp *composeProject) hasWorked(n *node, minReady time.Duration) bool {
+	if n.life.hasFinished() && n.nextSpec == nil || cp.hasMigrated(n) {
 		return true
 	}
 	if n.life.Restarts > 0 {
 		minReady = tree.DefaultMinReady
 	}
 	return slices.ContainsFunc(n.childInSpec().workersInSubtree(), func(y *node) bool {
-		return t.hasRunMinReady(y, tree.UpdatePolicy{MinReady: minReady})
+		return cp.startOrder.hasRunMinReady(y, tree.UpdatePolicy{MinReady: minReady})
 	})
 }
 
 // keepCorrectionPending is called when the rollout has waited for the worker n until a Deadline. If the rollout is a
 // correction and a running migration is the reason, it marks the wait as overdue and returns true.
-func (t *Tree) keepCorrectionPending(n *node) bool {
-	if !t.isCorrecting() || !t.isHeldUpByMigration(n) || t.rollout.Migration.IsOverdue {
+func (ur *updater) keepCorrectionPending(n *node) bool {
+	if !ur.compose.isCorrecting() || !ur.compose.isHeldUpByMigration(n) || ur.updates.rollout.Migration.IsOverdue {
 		return false
 	}
-	t.rollout.Migration, t.rollout.StalledUntil = migrationWait{Until: t.at.Time, IsOverdue: true}, 0
-	t.markChanged(t.root)
+	ur.updates.rollout.Migration, ur.updates.rollout.StalledUntil = migrationWait{Until: ur.at.Time, IsOverdue: true}, 0
+	ur.changes.markChanged(ur.nodes.root)
 	return true
 }
 
 // isHeldUpByMigration reports whether n is a migration that runs, or that must wait for an earlier migration.
-func (t *Tree) isHeldUpByMigration(n *node) bool {
-	return t.mustFinish(n) && (t.isProtected(n) || t.findEarlierMigration(n) != nil)
+func (cp *composeProject) isHeldUpByMigration(n *node) bool {
+	return cp.startOrder.mustFinish(n) && (cp.isProtected(n) || cp.findEarlierMigration(n) != nil)
 }
 
 // isCorrectionPending reports whether a correction has waited for a migration for longer than its Deadline.
-func (t *Tree) isCorrectionPending() bool { return t.isCorrecting() && t.rollout.Migration.IsOverdue }
+func (cp *composeProject) isCorrectionPending() bool {
+	return cp.isCorrecting() && cp.updates.rollout.Migration.IsOverdue
+}

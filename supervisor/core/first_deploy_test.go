@@ -39,8 +39,8 @@ func TestCorrectionStaysPendingUntilRestart(t *testing.T) {
 			p.play("at 1h", "restart t/migrate")
 			p.expectRunning("updating() " + c.afterRestart)
 			p.play("exit t/"+strings.Fields(c.migration)[0], "settle")
-			web := p.tree.byPath["t/web"]
-			p.expect("<nil> [2] running", p.tree.rollout, web.spec.Program.Argv, web.life.Phase)
+			web := p.tree.nodes.byPath["t/web"]
+			p.expect("<nil> [2] running", p.tree.updates.rollout, web.spec.Program.Argv, web.life.Phase)
 		}
 	}
 }
@@ -84,7 +84,7 @@ func TestFailedCorrection(t *testing.T) {
 			p.play(strings.Split(events, ", ")...)
 			p.edit(projectText("db", "migrate run=2", 2))
 			p.play("settle now", "crash t/cache")
-			p.expect(want, p.tree.rollout.Phase)
+			p.expect(want, p.tree.updates.rollout.Phase)
 		})
 	}
 }
@@ -132,7 +132,7 @@ func TestFirstDeployWithASiteNeedsOnlySitesAndMigrations(t *testing.T) {
 			p.play(strings.Split("boot, "+events+", settle", ", ")...)
 			p.edit(projectText("db", "migrate", 2) + site)
 			p.play("settle now", "crash t/cache")
-			p.expect(want, p.tree.rollout.Phase)
+			p.expect(want, p.tree.updates.rollout.Phase)
 		})
 	}
 }

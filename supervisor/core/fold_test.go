@@ -30,8 +30,8 @@ func TestHistoryKeepsEveryField(t *testing.T) {
 func crashLoop(t *testing.T, level int, pause time.Duration, detail func(i int) string) []tree.Decision {
 	r := benchTree(t, tree.OneForOne, 1)
 	r.tree.SetLevel(level)
-	r.tree.root.policy = tree.RestartPolicy{MaxRestarts: 100, MaxSeconds: time.Minute}
-	life := &r.tree.byPath["t/c0"].life
+	r.tree.nodes.root.policy = tree.RestartPolicy{MaxRestarts: 100, MaxSeconds: time.Minute}
+	life := &r.tree.nodes.byPath["t/c0"].life
 	for i := range 100 {
 		r.now += pause
 		r.quick(tree.ChildEvent{Path: "t/c0", Epoch: life.Epoch, Type: tree.EventCrashed, Detail: detail(i)})

@@ -21,7 +21,7 @@ func TestFormsChange(t *testing.T) {
 		for did := true; did; {
 			did, _ = w.obey(allNodes)
 		}
-		for path, n := range w.tree.byPath {
+		for path, n := range w.tree.nodes.byPath {
 			last[path] = max(last[path], n.life.Epoch)
 		}
 		next := w.tree.Spec()
@@ -79,7 +79,7 @@ func TestFormerWorkersEndInOneOrder(t *testing.T) {
 		}
 	}
 	order := func(t *Tree) (paths []string) {
-		for _, n := range t.workersOnHost("n1") {
+		for _, n := range t.hosts.workersOnHost("n1") {
 			paths = append(paths, n.path)
 		}
 		return paths

@@ -133,44 +133,44 @@ func appendPointers(ds []tree.Decision, to []*tree.Decision) []*tree.Decision {
 
 // addToHistory adds a decision to n's history. If the history is then too long, it drops or merges
 // another decision.
-func (t *Tree) addToHistory(n *node, d *tree.Decision) {
-	if t.compactHistories != nil {
-		t.addToCompactHistory(n, t.toCompactDecision(*d))
+func (jn *journal) addToHistory(n *node, d *tree.Decision) {
+	if jn.compactHistories != nil {
+		jn.addToCompactHistory(n, jn.toCompactDecision(*d))
 		return
 	}
-	t.unpacked = append(n.history.unpack(n.path, t.unpacked[:0]), *d)
-	if t.oldRulesLackFolding() {
-		t.setHistory(n, t.unpacked)
+	jn.unpacked = append(n.history.unpack(n.path, jn.unpacked[:0]), *d)
+	if jn.oldRulesLackFolding() {
+		jn.setHistory(n, jn.unpacked)
 		return
 	}
-	t.setHistory(n, foldHistory(t.unpacked))
+	jn.setHistory(n, foldHistory(jn.unpacked))
 }
 
 // setHistory makes the last HistoryLimit decisions of ds the history of n.
-func (t *Tree) setHistory(n *node, ds []tree.Decision) {
+func (jn *journal) setHistory(n *node, ds []tree.Decision) {
 	var f decisionFields
-	t.buf = t.buf[:0]
+	jn.buf = jn.buf[:0]
 	for i := max(0, len(ds)-HistoryLimit); i < len(ds); i++ {
-		t.buf = f.appendDelta(t.buf, &ds[i])
+		jn.buf = f.appendDelta(jn.buf, &ds[i])
 	}
-	n.history = history(t.buf)
+	n.history = history(jn.buf)
 }
 
 // appendHistory appends n's decisions to ds as they are stored, without rendering their messages.
-func (t *Tree) appendHistory(n *node, ds []tree.Decision) []tree.Decision {
-	if t.compactHistories != nil {
-		return append(ds, t.expandCompactHistory(n)...)
+func (jn *journal) appendHistory(n *node, ds []tree.Decision) []tree.Decision {
+	if jn.compactHistories != nil {
+		return append(ds, jn.expandCompactHistory(n)...)
 	}
 	return n.history.unpack(n.path, ds)
 }
 
 // lastDecision returns the newest decision about n. If there is none, the result has no verdict.
-func (t *Tree) lastDecision(n *node) tree.Decision {
-	if t.compactHistories != nil && t.compactHistories[n.ord].later != nil {
-		r := t.compactHistories[n.ord].later
+func (jn *journal) lastDecision(n *node) tree.Decision {
+	if jn.compactHistories != nil && jn.compactHistories[n.ord].later != nil {
+		r := jn.compactHistories[n.ord].later
 		return r.kept[(r.oldest+len(r.kept)-1)%len(r.kept)].toDecision(n.path)
 	}
-	if ds := t.expandCompactHistory(n); len(ds) > 0 {
+	if ds := jn.expandCompactHistory(n); len(ds) > 0 {
 		return ds[len(ds)-1]
 	}
 	var f decisionFields

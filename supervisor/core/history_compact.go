@@ -46,19 +46,19 @@ const ownPath = "."
 // made.
 const maxTemplates = 8
 
-func (t *Tree) toCompactDecision(d tree.Decision) compactDecision {
+func (jn *journal) toCompactDecision(d tree.Decision) compactDecision {
 	v := compactDecision{nil, shortStamp{d.Index, d.Time}, d.Epoch, int32(d.Before.Used), int32(d.After.Used)}
 	if d.Cause.Path == d.Path {
 		d.Cause.Path = ownPath
 	}
 	d.Path, d.Index, d.Time, d.Epoch, d.Before.Used, d.After.Used = "", 0, 0, 0, 0, 0
-	for _, v.template = range t.templates {
+	for _, v.template = range jn.templates {
 		if v.template.Verdict == d.Verdict && *v.template == d {
 			return v
 		}
 	}
 	v.template = shallowCopy(&d)
-	t.templates = lastN(append(t.templates, v.template), maxTemplates)
+	jn.templates = lastN(append(jn.templates, v.template), maxTemplates)
 	return v
 }
 
@@ -71,10 +71,10 @@ func (v *compactDecision) toDecision(path string) tree.Decision {
 	return d
 }
 
-func (t *Tree) addToCompactHistory(n *node, v compactDecision) {
-	o := &t.compactHistories[n.ord]
+func (jn *journal) addToCompactHistory(n *node, v compactDecision) {
+	o := &jn.compactHistories[n.ord]
 	if o.later == nil {
-		o.later, t.spareRing = t.spareRing, nil
+		o.later, jn.spareRing = jn.spareRing, nil
 		if o.later == nil {
 			o.later = new(decisionRing)
 		}
@@ -89,27 +89,27 @@ func (t *Tree) addToCompactHistory(n *node, v compactDecision) {
 }
 
 // addCompactHistory makes room for the history of a node with a new ord.
-func (t *Tree) addCompactHistory() {
-	if t.compactHistories != nil {
-		t.compactHistories = append(t.compactHistories, compactHistory{})
+func (jn *journal) addCompactHistory() {
+	if jn.compactHistories != nil {
+		jn.compactHistories = append(jn.compactHistories, compactHistory{})
 	}
 }
 
 // dropCompactHistory empties the history of a dropped node, and keeps its memory for the next history.
-func (t *Tree) dropCompactHistory(n *node) {
-	if t.compactHistories != nil {
-		t.spareRing = t.compactHistories[n.ord].later
-		t.compactHistories[n.ord] = compactHistory{}
+func (jn *journal) dropCompactHistory(n *node) {
+	if jn.compactHistories != nil {
+		jn.spareRing = jn.compactHistories[n.ord].later
+		jn.compactHistories[n.ord] = compactHistory{}
 	}
 }
 
 // recordFirstStartCompactly records the first start of n, or its confirmation, in n's compactHistory. It
 // returns false if that is not possible, and the caller must then record a full decision.
-func (t *Tree) recordFirstStartCompactly(n *node, v tree.Verdict) bool {
-	if t.compactHistories == nil || len(n.restartWindow()) > 0 {
+func (jn *journal) recordFirstStartCompactly(n *node, v tree.Verdict) bool {
+	if jn.compactHistories == nil || len(n.restartWindow()) > 0 {
 		return false
 	}
-	switch o, now := &t.compactHistories[n.ord], (shortStamp{t.at.Index, t.at.Time}); {
+	switch o, now := &jn.compactHistories[n.ord], (shortStamp{jn.at.Index, jn.at.Time}); {
 	case o.later != nil:
 		return false
 	case v == tree.VerdictStart && o.start.index == 0:
@@ -119,21 +119,21 @@ func (t *Tree) recordFirstStartCompactly(n *node, v tree.Verdict) bool {
 	default:
 		return false
 	}
-	if !t.rootDecisionsOnly {
-		t.out = append(t.out, t.lastDecision(n))
+	if !jn.rootDecisionsOnly {
+		jn.out = append(jn.out, jn.lastDecision(n))
 	}
 	return true
 }
 
 // expandCompactHistory returns the decisions about a child of an in-process supervisor. It returns nil
 // for a tree in a cluster.
-func (t *Tree) expandCompactHistory(n *node) (ds []tree.Decision) {
-	if t.compactHistories == nil {
+func (jn *journal) expandCompactHistory(n *node) (ds []tree.Decision) {
+	if jn.compactHistories == nil {
 		return nil
 	}
-	o, b := t.compactHistories[n.ord], n.restartBudget()
+	o, b := jn.compactHistories[n.ord], n.restartBudget()
 	b.Used = 0
-	d := tree.Decision{Path: n.path, Node: t.host, Before: b, After: b}
+	d := tree.Decision{Path: n.path, Node: jn.host, Before: b, After: b}
 	if o.start.index != 0 {
 		d.Index, d.Time, d.Verdict, d.Cause.Kind = o.start.index, o.start.time, tree.VerdictStart, tree.CauseInitial
 		d.Epoch, d.Sentence = d.Stamp.Epoch(), string(newMessage("starts"))

@@ -20,21 +20,21 @@ func TestOpeningsTellWhatWasDecided(t *testing.T) {
 	}
 	up := func(path string) {
 		t.Helper()
-		step(tree.ChildEvent{Path: path, Epoch: short.byPath[path].life.Epoch, Type: tree.EventStarted, PID: 7})
+		step(tree.ChildEvent{Path: path, Epoch: short.nodes.byPath[path].life.Epoch, Type: tree.EventStarted, PID: 7})
 	}
 	step(tree.Start{Path: "shop"})
 	up("shop/quiet")
 	up("shop/fails")
 	step(tree.Stop{Path: "shop/stopped", By: "ann"})
-	step(tree.ChildEvent{Path: "shop/stopped", Epoch: short.byPath["shop/stopped"].life.Epoch, Type: tree.EventExited})
+	step(tree.ChildEvent{Path: "shop/stopped", Epoch: short.nodes.byPath["shop/stopped"].life.Epoch, Type: tree.EventExited})
 	step(tree.Start{Path: "shop/stopped"}) // again without a name
 	up("shop/stopped")
 	for range HistoryLimit + 4 { // more than is remembered
-		step(tree.ChildEvent{Path: "shop/fails", Epoch: short.byPath["shop/fails"].life.Epoch, Type: tree.EventCrashed})
+		step(tree.ChildEvent{Path: "shop/fails", Epoch: short.nodes.byPath["shop/fails"].life.Epoch, Type: tree.EventCrashed})
 		up("shop/fails")
 	}
 	up("shop/late") // with a budget that others have spent from
-	if o := short.compactHistories[short.byPath["shop/quiet"].ord]; o.later != nil {
+	if o := short.journal.compactHistories[short.nodes.byPath["shop/quiet"].ord]; o.later != nil {
 		t.Errorf("a child that only began remembers %d decisions as a whole", len(o.later.kept))
 	}
 }
@@ -49,11 +49,11 @@ func stepBoth(t *testing.T, short, whole *Tree, in tree.Input, index uint64) {
 	if shortErr != nil || wholeErr != nil || !slices.Equal(got, want) {
 		t.Fatalf("%+v: got %+v, %v\nwant %+v, %v", in, got, shortErr, want, wholeErr)
 	}
-	for path, n := range short.byPath {
+	for path, n := range short.nodes.byPath {
 		if got, want := short.History(path), whole.History(path); !slices.Equal(got, want) {
 			t.Fatalf("after %+v, %s:\n%+v, not\n%+v", in, path, got, want)
 		}
-		if got, want := short.lastReason(n), whole.lastReason(whole.byPath[path]); got != want {
+		if got, want := short.journal.lastReason(n), whole.journal.lastReason(whole.nodes.byPath[path]); got != want {
 			t.Fatalf("after %+v, %s has the reason %q, not %q", in, path, got, want)
 		}
 		if n.history != "" {
@@ -76,7 +76,7 @@ func newCompactAndFullTrees(strategy tree.Strategy, policy tree.RestartPolicy, i
 		}
 	}
 	short, whole = NewLocal(spec, len(ids), children).Tree, NewLocal(spec, len(ids), children).Tree
-	whole.compactHistories = nil
+	whole.journal.compactHistories = nil
 	return short, whole
 }
 
@@ -85,7 +85,7 @@ func newCompactAndFullTrees(strategy tree.Strategy, policy tree.RestartPolicy, i
 func TestSecondStartIsRecorded(t *testing.T) {
 	short, whole := newCompactAndFullTrees(tree.RestForOne, tree.RestartPolicy{MaxRestarts: 0, MaxSeconds: time.Hour}, "a", "b")
 	stepBoth(t, short, whole, tree.Start{Path: "shop"}, 1)
-	stepBoth(t, short, whole, tree.ChildEvent{Path: "shop/a", Epoch: short.byPath["shop/a"].life.Epoch, Type: tree.EventCrashed}, 2)
+	stepBoth(t, short, whole, tree.ChildEvent{Path: "shop/a", Epoch: short.nodes.byPath["shop/a"].life.Epoch, Type: tree.EventCrashed}, 2)
 	stepBoth(t, short, whole, tree.Start{Path: "shop"}, 3)
 	if ds := short.History("shop/b"); len(ds) != 2 {
 		t.Errorf("the history of b is %+v", ds)
@@ -97,10 +97,10 @@ func TestEqualDecisionsShareTemplate(t *testing.T) {
 	short, whole := newCompactAndFullTrees(tree.OneForOne, tree.RestartPolicy{MaxRestarts: 5, MaxSeconds: time.Hour}, "a", "b")
 	stepBoth(t, short, whole, tree.Start{Path: "shop"}, 1)
 	for i, c := range []struct{ path, detail string }{{"shop/a", "disk full"}, {"shop/b", "disk full"}, {"shop/a", "bad file"}, {"shop/a", "disk full"}} {
-		stepBoth(t, short, whole, tree.ChildEvent{Path: c.path, Epoch: short.byPath[c.path].life.Epoch, Type: tree.EventCrashed, Detail: c.detail}, uint64(2+i))
+		stepBoth(t, short, whole, tree.ChildEvent{Path: c.path, Epoch: short.nodes.byPath[c.path].life.Epoch, Type: tree.EventCrashed, Detail: c.detail}, uint64(2+i))
 	}
-	if len(short.templates) != 2 {
-		t.Errorf("%d templates, want one for each of the two causes", len(short.templates))
+	if len(short.journal.templates) != 2 {
+		t.Errorf("%d templates, want one for each of the two causes", len(short.journal.templates))
 	}
 }
 
@@ -108,14 +108,14 @@ func TestEqualDecisionsShareTemplate(t *testing.T) {
 // it has no index of nodes, and it can return only the decisions about the root.
 func TestInProcessTree(t *testing.T) {
 	core, _ := newCompactAndFullTrees(tree.OneForOne, tree.RestartPolicy{MaxRestarts: 0, MaxSeconds: time.Hour}, "a", "b")
-	core.rootDecisionsOnly = true
+	core.journal.rootDecisionsOnly = true
 	if ds, err := core.Step(tree.Start{Path: "shop"}, tree.Stamp{Index: 1}); err != nil || len(ds) > 0 {
 		t.Fatalf("the start: %+v, %v", ds, err)
 	}
 	if on := core.On(LocalNode); !slices.Equal(on, []string{"shop/a", "shop/b"}) {
 		t.Errorf("on its node: %q", on)
 	}
-	a := core.byPath["shop/a"]
+	a := core.nodes.byPath["shop/a"]
 	ds, err := core.Step(&LocalEvent{tree.ChildEvent{Epoch: a.life.Epoch, Type: tree.EventCrashed}, (*Child)(a)}, tree.Stamp{Index: 2})
 	if err != nil || len(ds) != 1 || ds[0].Path != "shop" || ds[0].Verdict != tree.VerdictFail {
 		t.Errorf("the crash: %+v, %v", ds, err)

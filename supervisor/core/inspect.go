@@ -15,11 +15,11 @@ import (
 type Inspected struct{ n *node }
 
 // Inspect lists the root and all children in start order.
-func (t *Tree) Inspect() iter.Seq[Inspected] { return Inspected{t.root}.All() }
+func (t *Tree) Inspect() iter.Seq[Inspected] { return Inspected{t.nodes.root}.All() }
 
 // IsExtra reports whether a child of the tree is an extra instance, which only runs while the other
 // instances are replaced.
-func (t *Tree) IsExtra(c Inspected) bool { return t.isExtra(c.n) }
+func (t *Tree) IsExtra(c Inspected) bool { return t.extras.isExtra(c.n) }
 
 // ReadyDeadline returns the cluster time at which the update or the planned restart of a worker fails, unless the
 // worker becomes ready. It returns false if the worker is ready, or if there is no such deadline.
@@ -28,21 +28,21 @@ func (t *Tree) ReadyDeadline(c Inspected) (time.Duration, bool) {
 	if n.life.isServing() {
 		return 0, false
 	}
-	for _, group := range t.rolloutGroups {
+	for _, group := range t.updates.groups {
 		if slices.Contains(group.updating, n) {
-			at, due := t.nextUpdateCheck(n, group.policy)
+			at, due := t.trials.nextUpdateCheck(n, group.policy)
 			return at, due && at > 0
 		}
 	}
 	if r := n.plannedRestart(); r != nil && r.Failed == "" && n.hasBegunRestart() {
-		_, policy := t.plannedPolicy(n, r.Cause.Kind)
+		_, policy := t.nodes.plannedPolicy(n, r.Cause.Kind)
 		return r.Since + policy.Deadline, true
 	}
 	return 0, false
 }
 
 // Root returns the supervisor of the whole tree.
-func (t *Tree) Root() Inspected { return Inspected{t.root} }
+func (t *Tree) Root() Inspected { return Inspected{t.nodes.root} }
 
 // Len returns the number of direct children of c.
 func (c Inspected) Len() int { return len(c.n.children) }
@@ -151,11 +151,11 @@ func (c Inspected) Budget(now time.Duration) tree.Budget {
 
 // Find returns the child at a path; false if there is none.
 func (t *Tree) Find(path string) (Inspected, bool) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	return Inspected{n}, n != nil
 }
 
 // Decisions appends the history of c to ds as it is stored: see Decision.InWords.
 func (t *Tree) Decisions(c Inspected, ds []tree.Decision) []tree.Decision {
-	return t.appendHistory(c.n, ds)
+	return t.journal.appendHistory(c.n, ds)
 }

@@ -21,7 +21,7 @@ import (
 // Kin returns, for an instance, the path of the child that it is an instance of. For any other path it
 // returns "".
 func (t *Tree) Kin(path string) string {
-	if n := t.byPath[path]; n != nil {
+	if n := t.nodes.byPath[path]; n != nil {
 		return n.instanceParentPath()
 	}
 	return ""
@@ -49,7 +49,7 @@ func (n *node) instanceName() string {
 
 // eachChild visits the children that the supervisor s must have. specs come from Shape.Outline. home is
 // the id of the node that an each_node instance belongs to, and "" for other children.
-func (t *Tree) eachChild(s *node, specs []tree.ChildSpec, visit func(path, home string, c *tree.ChildSpec)) {
+func (ps *pools) eachChild(s *node, specs []tree.ChildSpec, visit func(path, home string, c *tree.ChildSpec)) {
 	if s.spec == nil || !s.spec.Many() {
 		for i := range specs {
 			visit(s.path+"/"+specs[i].ID, "", &specs[i])
@@ -58,13 +58,13 @@ func (t *Tree) eachChild(s *node, specs []tree.ChildSpec, visit func(path, home 
 	}
 	homes := make(map[string]string)
 	if s.spec.EachNode {
-		for _, m := range slices.Backward(t.members) {
+		for _, m := range slices.Backward(ps.members) {
 			homes[m.Name] = m.ID
 		}
 	}
-	names := t.currentShape().Instances(s.path, s.spec)
+	names := ps.currentShape().Instances(s.path, s.spec)
 	if s.spec.IsNamedPool() {
-		names = t.named.namesIn(s)
+		names = ps.named.namesIn(s)
 	}
 	for _, name := range names {
 		visit(s.path+"/"+name, homes[name], &specs[0])

@@ -195,7 +195,7 @@ func TestScaledHolds(t *testing.T) {
 // the State has a spec with an ID for each instance that is leaving.
 func TestInstancesShareOneSpec(t *testing.T) {
 	p := newPlayer(t, "shop\n  jobs pool=1:5", "start", "scale shop/jobs 3", "settle")
-	first, third := p.tree.byPath["shop/jobs/1"], p.tree.byPath["shop/jobs/3"]
+	first, third := p.tree.nodes.byPath["shop/jobs/1"], p.tree.nodes.byPath["shop/jobs/3"]
 	if first.spec != third.spec || first.spec.ID != "" {
 		t.Errorf("the specs are %+v at %[1]p and %+v at %[2]p", first.spec, third.spec)
 	}

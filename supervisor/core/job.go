@@ -17,6 +17,12 @@ import (
 //   - Each attempt of a run is a life. Once the order to start is given, the program may have run, so
 //     another attempt follows only if the restart type allows it (job_end.go).
 
+// jobs starts and ends the runs of jobs. The state of each job is in node.job.
+type jobs struct {
+	*basics
+	lives *lives
+}
+
 // jobState is the replicated state that a job has in addition to its life.
 type jobState struct {
 	Timer tree.Timer `json:"timer"`
@@ -58,10 +64,6 @@ const (
 	minStoredResults = tree.MaxQueued + 4
 )
 
-// SetWall sets the wall-clock time of the log entry that the next Steps belong to. It is used only for
-// the timestamps of job runs, never for a decision.
-func (t *Tree) SetWall(now tree.WallTime) { t.wall = now }
-
 // hasRunInProgress reports whether the job has a run in progress. j may be nil.
 func (j *jobState) hasRunInProgress() bool { return j != nil && j.Run != nil }
 
@@ -90,51 +92,51 @@ func (n *node) currentProgram() *tree.Program {
 }
 
 // syncJobWithLife updates the runs of a job after its life has changed.
-func (t *Tree) syncJobWithLife(n *node) {
+func (n *node) syncJobWithLife(env *stepEnv) {
 	j, l := n.job, &n.life
 	switch {
 	case j.Run == nil:
 	case l.isAtRest() && !l.mayHaveProcess():
-		t.storeRunResult(n, *j.Run, cmp.Or(j.Attempt.Result, tree.RunCancelled), cmp.Or(j.Attempt.Reason, newMessage("job.stopped")))
+		n.storeRunResult(env, *j.Run, cmp.Or(j.Attempt.Result, tree.RunCancelled), cmp.Or(j.Attempt.Reason, newMessage("job.stopped")))
 		j.Run, j.Attempt = nil, attempt{}
 	case l.Spawned && j.Run.Status == tree.RunStarting:
-		j.Run.Status, j.Attempt.Since = tree.RunRunning, t.at.Time
-		t.recordAttempt(n)
+		j.Run.Status, j.Attempt.Since = tree.RunRunning, env.at.Time
+		n.recordAttempt(env)
 	case !l.Released:
 		j.Run.Status, j.Run.Code, j.Run.Signal, j.Attempt = tree.RunStarting, nil, "", attempt{}
 	}
 	if !l.isOnSchedule() {
-		t.cancelQueuedRuns(n, newMessage("job.stopped"), func(tree.JobRun) bool { return true })
+		n.cancelQueuedRuns(env, newMessage("job.stopped"), func(tree.JobRun) bool { return true })
 	}
 	if l.isStoppedByOperator() { // a job that an operator stopped does not miss due times
-		t.clearTimer(j)
+		env.clearTimer(j)
 	}
 }
 
 // recordAttempt adds the current life to the attempts of the run in progress.
-func (t *Tree) recordAttempt(n *node) {
+func (n *node) recordAttempt(env *stepEnv) {
 	run := n.job.Run
 	a := tree.Attempt{Number: n.life.Restarts + 1, Epoch: n.life.Epoch, Node: n.life.Node}
 	if !slices.ContainsFunc(run.Attempts, func(b tree.Attempt) bool { return b.Epoch == a.Epoch }) {
-		run.Started, run.Attempts = cmp.Or(run.Started, t.wall), lastN(append(run.Attempts, a), maxAttempts)
+		run.Started, run.Attempts = cmp.Or(run.Started, env.wall), lastN(append(run.Attempts, a), maxAttempts)
 	}
 }
 
-func (t *Tree) storeRunResult(n *node, run tree.JobRun, result tree.RunStatus, reason text) {
-	run.Status, run.Reason, run.Ended = result, string(reason), t.wall
+func (n *node) storeRunResult(env *stepEnv, run tree.JobRun, result tree.RunStatus, reason text) {
+	run.Status, run.Reason, run.Ended = result, string(reason), env.wall
 	n.job.Totals = Job{n}.Totals()
 	n.job.Totals.addRun(run)
-	if t.oldRulesLackJobTotals() {
+	if env.oldRulesLackJobTotals() {
 		n.job.Totals = JobTotals{}
 	}
 	n.job.Done = lastN(append(n.job.Done, run), max(n.spec.Job.Keep, minStoredResults))
 }
 
 // cancelQueuedRuns cancels the queued runs for which matches returns true.
-func (t *Tree) cancelQueuedRuns(n *node, reason text, matches func(tree.JobRun) bool) {
+func (n *node) cancelQueuedRuns(env *stepEnv, reason text, matches func(tree.JobRun) bool) {
 	for _, run := range n.job.Queue {
 		if matches(run) {
-			t.storeRunResult(n, run, tree.RunCancelled, reason)
+			n.storeRunResult(env, run, tree.RunCancelled, reason)
 		}
 	}
 	n.job.Queue = slices.DeleteFunc(n.job.Queue, matches)

@@ -12,12 +12,12 @@ import (
 
 // onRunEnd handles the end of an attempt. It returns false if the rules for all workers apply instead:
 // the attempt was stopped, or its node could not start it.
-func (t *Tree) onRunEnd(n *node, ev tree.ChildEvent) bool {
+func (js *jobs) onRunEnd(n *node, ev tree.ChildEvent) bool {
 	if ev.Unfit {
 		return false
 	}
 	j, l, e := n.job, n.life, n.classifyEnd(&ev)
-	t.recordAttempt(n)
+	n.recordAttempt(&js.stepEnv)
 	j.Run.Signal = ev.Signal
 	if ev.Reason == tree.ExitNormal || ev.Reason == tree.ExitError {
 		j.Run.Code = &ev.Code
@@ -29,84 +29,84 @@ func (t *Tree) onRunEnd(n *node, ev tree.ChildEvent) bool {
 	}
 	switch {
 	case succeeded:
-		t.endRun(n, tree.RunSucceeded, e.cause)
+		js.endRun(n, tree.RunSucceeded, e.cause)
 	case j.Attempt.Result == tree.RunTimedOut && l.isOnSchedule():
 		e.cause.Detail = string(j.Attempt.Reason)
-		t.retryOrEndRun(n, tree.RunTimedOut, e.cause, nil)
+		js.retryOrEndRun(n, tree.RunTimedOut, e.cause, nil)
 	case l.Phase == tree.PhaseStopping:
 		return false
 	case ev.Fatal || e.verdict == tree.VerdictFail || e.verdict == tree.VerdictEscalate:
-		t.endRun(n, tree.RunFailed, e.cause)
+		js.endRun(n, tree.RunFailed, e.cause)
 	case e.verdict == tree.VerdictMove:
-		t.retryOrEndRun(n, tree.RunFailed, e.cause, []string{l.Node})
+		js.retryOrEndRun(n, tree.RunFailed, e.cause, []string{l.Node})
 	default:
-		t.retryOrEndRun(n, tree.RunFailed, e.cause, nil)
+		js.retryOrEndRun(n, tree.RunFailed, e.cause, nil)
 	}
 	return true
 }
 
 // onRunLost handles an attempt that was lost with its node, or with the node's lease.
-func (t *Tree) onRunLost(n *node, cause tree.Cause) {
-	t.recordAttempt(n)
+func (js *jobs) onRunLost(n *node, cause tree.Cause) {
+	n.recordAttempt(&js.stepEnv)
 	cause.Detail = string(newMessage("job.lost", text(cause.Detail)))
 	lost := n.job.Attempt
-	t.retryOrEndRun(n, tree.RunFailed, cause, nil)
-	t.makeUpSkippedRun(n, lost)
+	js.retryOrEndRun(n, tree.RunFailed, cause, nil)
+	js.makeUpSkippedRun(n, lost)
 }
 
 // mayRetryRun reports whether the run may have another attempt. A run that was restored from a snapshot
 // may not, since it may have succeeded after the snapshot. Neither may a run whose arguments were meant
 // for a different program.
-func (t *Tree) mayRetryRun(n *node) bool {
+func (n *node) mayRetryRun(env *stepEnv) bool {
 	j := n.job
 	return n.spec.RestartType != tree.Temporary && n.life.Restarts < n.restartBudget().Max &&
-		j.Run.Generation == t.at.Generation && (len(j.Run.Args) == 0 || j.Attempt.Program == nil)
+		j.Run.Generation == env.at.Generation && (len(j.Run.Args) == 0 || j.Attempt.Program == nil)
 }
 
 // retryOrEndRun handles a failed attempt. It retries the run after the back-off if that is allowed, and
 // otherwise ends the run with the given result.
-func (t *Tree) retryOrEndRun(n *node, result tree.RunStatus, cause tree.Cause, avoid []string) {
-	if !t.mayRetryRun(n) {
-		t.endRun(n, result, cause)
+func (js *jobs) retryOrEndRun(n *node, result tree.RunStatus, cause tree.Cause, avoid []string) {
+	if !n.mayRetryRun(&js.stepEnv) {
+		js.endRun(n, result, cause)
 		return
 	}
 	host, b := n.life.Node, n.restartBudget()
 	n.life.Restarts++
 	if n.effectivePause() != nil {
-		t.recordWaitForResume(n, host, false, cause, newMessage("ended-on"))
+		js.lives.recordWaitForResume(n, host, false, cause, newMessage("ended-on"))
 		return
 	}
-	delay, _ := t.rateLimitDelay(n, n.parent.policy.Backoff.Duration(n.life.Restarts-1))
-	next := t.nextLife(n.life, startOptions{avoid: avoid, notBefore: t.at.Time + delay, reason: n.startReason(cause, string(tree.CauseCrash))})
+	delay, _ := js.rateLimitDelay(n, n.parent.policy.Backoff.Duration(n.life.Restarts-1))
+	next := js.nextLife(n.life, startOptions{avoid: avoid, notBefore: js.at.Time + delay, reason: n.startReason(cause, string(tree.CauseCrash))})
 	next.Exclusive = n.needsLease()
-	t.setLife(n, next)
-	t.storeDecision(n, tree.Decision{
-		Stamp: t.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: t.epoch, Node: host, Cause: cause, Before: b, After: b, Delay: delay,
+	js.lives.setLife(n, next)
+	js.journal.storeDecision(n, tree.Decision{
+		Stamp: js.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: js.epoch, Node: host, Cause: cause, Before: b, After: b, Delay: delay,
 		Sentence: string(newMessage("job.repeats", numberText(n.job.Run.Number), numberText(next.Restarts), numberText(b.Max))),
 	})
 }
 
 // endRun sets the result of a run whose last attempt has ended.
-func (t *Tree) endRun(n *node, result tree.RunStatus, cause tree.Cause) {
+func (js *jobs) endRun(n *node, result tree.RunStatus, cause tree.Cause) {
 	l, number := n.life, numberText(n.job.Run.Number)
 	n.job.Attempt.Result, n.job.Attempt.Reason = result, text(cause.Detail)
 	if l.isOnSchedule() {
 		l.Then = tree.PhaseScheduled
 	}
-	t.setIdlePhase(n, l.Then)
+	js.lives.setIdlePhase(n, l.Then)
 	if result == tree.RunSucceeded {
-		t.recordDecisionOn(n, l.Node, tree.VerdictFinish, cause, newMessage("job.succeeded", number))
+		js.journal.recordDecisionOn(n, l.Node, tree.VerdictFinish, cause, newMessage("job.succeeded", number))
 		return
 	}
-	t.recordDecisionOn(n, l.Node, tree.VerdictFail, cause, newMessage("job.failed", number))
+	js.journal.recordDecisionOn(n, l.Node, tree.VerdictFail, cause, newMessage("job.failed", number))
 }
 
 // stopRun orders the run in progress to end, with a result.
-func (t *Tree) stopRun(n *node, result tree.RunStatus, cause tree.Cause) {
+func (js *jobs) stopRun(n *node, result tree.RunStatus, cause tree.Cause) {
 	number, reason := numberText(n.job.Run.Number), describeInterruption(cause)
 	n.job.Attempt.Result, n.job.Attempt.Reason = result, reason
-	t.stopLife(n, tree.PhaseScheduled, startOptions{})
-	t.recordDecision(n, tree.VerdictStop, cause, newMessage("job.stops", number, reason))
+	js.lives.stopLife(n, tree.PhaseScheduled, startOptions{})
+	js.journal.recordDecision(n, tree.VerdictStop, cause, newMessage("job.stops", number, reason))
 }
 
 // describeInterruption says why an attempt is stopped.
@@ -119,9 +119,9 @@ func describeInterruption(cause tree.Cause) text {
 
 // cancelUnstartedRuns cancels the runs that are queued or wait for their next attempt, if matches
 // returns true for them.
-func (t *Tree) cancelUnstartedRuns(n *node, reason text, matches func(tree.JobRun) bool) {
-	t.cancelQueuedRuns(n, reason, matches)
+func (js *jobs) cancelUnstartedRuns(n *node, reason text, matches func(tree.JobRun) bool) {
+	n.cancelQueuedRuns(&js.stepEnv, reason, matches)
 	if j, l := n.job, &n.life; j.Run != nil && matches(*j.Run) && !l.isActive() && !l.isAtRest() {
-		t.stopRun(n, tree.RunCancelled, tree.Cause{Kind: tree.CauseSchedule, Detail: string(reason)})
+		js.stopRun(n, tree.RunCancelled, tree.Cause{Kind: tree.CauseSchedule, Detail: string(reason)})
 	}
 }

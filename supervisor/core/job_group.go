@@ -5,69 +5,69 @@ import "github.com/selfware/selfware/tree"
 // This file handles jobs in the situations in which other workers start, restart or move.
 
 // startJob schedules a job, unless it is on schedule already.
-func (t *Tree) startJob(n *node, cause tree.Cause) {
+func (js *jobs) startJob(n *node, cause tree.Cause) {
 	if !n.life.isOnSchedule() {
-		t.scheduleJob(n, cause)
+		js.scheduleJob(n, cause)
 	}
 }
 
 // scheduleJob makes a job wait for its next due time, as soon as any process at its path has ended.
-func (t *Tree) scheduleJob(n *node, cause tree.Cause) {
-	n.startedIn = t.epoch
+func (js *jobs) scheduleJob(n *node, cause tree.Cause) {
+	n.startedIn = js.epoch
 	if !n.life.mayHaveProcess() {
-		n.life.Epoch = t.epoch
+		n.life.Epoch = js.epoch
 	}
-	t.stopLife(n, tree.PhaseScheduled, startOptions{})
-	t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.scheduled", plainText(n.spec.Job.Schedule)))
+	js.lives.stopLife(n, tree.PhaseScheduled, startOptions{})
+	js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.scheduled", plainText(n.spec.Job.Schedule)))
 }
 
 // restartJob stops the attempt in progress, on an operator's request or because the job's group
 // restarts. The run is retried if mayRetryRun allows it.
-func (t *Tree) restartJob(n *node, r startOptions, cause tree.Cause) {
+func (js *jobs) restartJob(n *node, r startOptions, cause tree.Cause) {
 	switch l := &n.life; {
 	case !l.isOnSchedule() || n.job.Run == nil && !l.isAtRest(): // in the second case, an Edit has just made n a job
-		t.scheduleJob(n, cause)
+		js.scheduleJob(n, cause)
 	case !l.isActive():
-		t.joinStopsToBatch(n)
-	case t.mayRetryRun(n):
-		t.recordAttempt(n)
+		js.lives.joinStopsToBatch(n)
+	case n.mayRetryRun(&js.stepEnv):
+		n.recordAttempt(&js.stepEnv)
 		l.Restarts++
-		t.startNextLife(n, r)
-		t.recordDecision(n, tree.VerdictRestart, cause, newMessage("job.restarts", numberText(n.job.Run.Number), describeInterruption(cause)))
+		js.lives.startNextLife(n, r)
+		js.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("job.restarts", numberText(n.job.Run.Number), describeInterruption(cause)))
 	default:
-		t.stopRun(n, tree.RunCancelled, cause)
+		js.stopRun(n, tree.RunCancelled, cause)
 	}
 }
 
 // moveJob changes the node on which the runs of a pinned job start. A run that has a node does not move.
-func (t *Tree) moveJob(n *node, in tree.Move) error {
+func (js *jobs) moveJob(n *node, in tree.Move) error {
 	l := n.life
 	if !n.spec.IsPinned() || n.hasVolumes() || in.To == "" || l.Node != "" {
 		return refusalError("job.move", text(in.Path))
 	}
 	l.Last = in.To
-	t.setLife(n, l)
+	js.lives.setLife(n, l)
 	if l.Phase == tree.PhasePending { // a new life asks for a node again
-		t.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
+		js.lives.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
 	}
-	t.recordDecision(n, tree.VerdictMove, operatorCause(in.By), newMessage("moves"))
+	js.journal.recordDecision(n, tree.VerdictMove, operatorCause(in.By), newMessage("moves"))
 	return nil
 }
 
 // handleDisplacedJobs handles the jobs among the children that lost their node or must leave it, and
 // returns the other children. The process of a job may finish on a node that is being drained.
-func (t *Tree) handleDisplacedJobs(displaced []*node, cause tree.Cause) (others []*node) {
+func (js *jobs) handleDisplacedJobs(displaced []*node, cause tree.Cause) (others []*node) {
 	for _, n := range displaced {
 		switch l := n.life; {
 		case n.job == nil:
 			others = append(others, n)
-		case !l.Released || !l.Spawned && l.NotBefore > t.at.Time && l.mayHaveProcess():
-			t.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
-			t.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("uprooted.moves"))
+		case !l.Released || !l.Spawned && l.NotBefore > js.at.Time && l.mayHaveProcess():
+			js.lives.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
+			js.journal.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("uprooted.moves"))
 		case l.mayHaveProcess():
-			t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.drained", numberText(n.job.Run.Number)))
+			js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.drained", numberText(n.job.Run.Number)))
 		default:
-			t.onRunLost(n, cause)
+			js.onRunLost(n, cause)
 		}
 	}
 	return others
@@ -82,14 +82,14 @@ func (e *edit) updateJob(n *node, c *tree.ChildSpec, home string) {
 	case c.Job == nil:
 		n.job = nil
 	case j == nil:
-		n.job = e.t.newJob()
+		n.job = e.newJob()
 	case was.Job.Schedule != c.Job.Schedule || was.Job.TimeZone != c.Job.TimeZone:
-		e.t.clearTimer(j)
+		e.clearTimer(j)
 	}
 	if n.job != j || n.parent == nil {
 		e.changed = append(e.changed, change{n: n, immediate: true})
 	}
-	if n.job == j && !(e.t.sameProgram(was.Program, c.Program) && samePlacement(was, c)) {
+	if n.job == j && !(e.sameProgram(was.Program, c.Program) && samePlacement(was, c)) {
 		if j.hasRunInProgress() && n.life.mayHaveProcess() && j.Attempt.Program == nil {
 			j.Attempt.Program = was.Program
 		}
@@ -97,15 +97,15 @@ func (e *edit) updateJob(n *node, c *tree.ChildSpec, home string) {
 	}
 }
 
-func (t *Tree) newJob() *jobState { return &jobState{Timer: tree.Timer{Version: t.epoch}} }
+func (env *stepEnv) newJob() *jobState { return &jobState{Timer: tree.Timer{Version: env.epoch}} }
 
 // reviseUnstartedRuns handles the runs that have not started, for jobs with a new program or placement.
 // It cancels runs with arguments, because these were authorized for the previous program.
 func (e *edit) reviseUnstartedRuns() {
 	for _, n := range e.changedJobs {
-		e.t.cancelUnstartedRuns(n, newMessage("job.changed"), func(run tree.JobRun) bool { return len(run.Args) > 0 })
+		e.jobs.cancelUnstartedRuns(n, newMessage("job.changed"), func(run tree.JobRun) bool { return len(run.Args) > 0 })
 		if l := n.life; l.isRestarting() || l.Phase == tree.PhaseStarting && !l.Released {
-			e.t.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore}) // its node may not fit any more
+			e.lives.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore}) // its node may not fit any more
 		}
 	}
 }

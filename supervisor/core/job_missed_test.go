@@ -36,13 +36,13 @@ func TestDueTimeSkippedForALostRun(t *testing.T) {
 
 func TestJobTotalsOutlastTheStoredRuns(t *testing.T) {
 	p := newPlayer(t, "shop\n  job temporary schedule=manual", "start")
-	n := p.tree.byPath["shop/job"]
+	n := p.tree.nodes.byPath["shop/job"]
 	p.tree.SetWall(3000)
-	p.tree.storeRunResult(n, tree.JobRun{Started: 1000}, tree.RunSucceeded, "")
+	n.storeRunResult(&p.tree.stepEnv, tree.JobRun{Started: 1000}, tree.RunSucceeded, "")
 	p.expect("{0 0 0 0 3000 2s}", p.job().Totals())
 	p.tree.SetLevel(2)
 	for range 2 * minStoredResults {
-		p.tree.storeRunResult(n, tree.JobRun{}, tree.RunFailed, "")
+		n.storeRunResult(&p.tree.stepEnv, tree.JobRun{}, tree.RunFailed, "")
 	}
 	p.expect("{0 40 0 0 3000 2s}", p.job().Totals())
 }
@@ -52,7 +52,7 @@ func TestJobTotalsCountEachResult(t *testing.T) {
 	p.tree.SetWall(3000)
 	for status, times := range map[tree.RunStatus]int{tree.RunSucceeded: 1, tree.RunFailed: 2, tree.RunTimedOut: 3, tree.RunCancelled: 4} {
 		for range times {
-			p.tree.storeRunResult(p.tree.byPath["shop/job"], tree.JobRun{Started: 3000}, status, "")
+			p.tree.nodes.byPath["shop/job"].storeRunResult(&p.tree.stepEnv, tree.JobRun{Started: 3000}, status, "")
 		}
 	}
 	p.expect("{1 2 3 4 3000 0s}", p.job().Totals())

@@ -17,18 +17,18 @@ const maxSpans = 8
 
 // onJobTick does one of three things: it sets the timer, stops a run that has timed out, or starts a
 // queued run.
-func (t *Tree) onJobTick(in tree.JobTick) error {
-	switch n := t.byPath[in.Path]; {
+func (js *jobs) onJobTick(in tree.JobTick) error {
+	switch n := js.nodes.byPath[in.Path]; {
 	case n == nil || n.job == nil:
 		return tree.ErrStale
 	case in.Now != 0:
-		return t.setTimer(n, in)
-	case n.hasRunTimedOut(t.at.Time):
-		t.stopRun(n, tree.RunTimedOut, tree.Cause{Kind: tree.CauseSchedule, Detail: string(newMessage("job.timeout", durationText(n.spec.Job.Timeout)))})
+		return js.setTimer(n, in)
+	case n.hasRunTimedOut(js.at.Time):
+		js.stopRun(n, tree.RunTimedOut, tree.Cause{Kind: tree.CauseSchedule, Detail: string(newMessage("job.timeout", durationText(n.spec.Job.Timeout)))})
 	case n.mayStartQueuedRun():
 		run := n.job.Queue[0]
 		n.job.Queue = n.job.Queue[1:]
-		t.startRun(n, run, causeOfRun(run))
+		js.startRun(n, run, causeOfRun(run))
 	default:
 		return tree.ErrStale
 	}
@@ -45,18 +45,18 @@ func (n *node) mayStartQueuedRun() bool {
 }
 
 // setTimer stores the next due time, and handles the time that is due now, if there is one.
-func (t *Tree) setTimer(n *node, in tree.JobTick) error {
+func (js *jobs) setTimer(n *node, in tree.JobTick) error {
 	was := n.job.Timer
-	if in.Version != was.Version || in.Due != 0 && (!(Job{n}).Active() || was.Generation != t.at.Generation) {
+	if in.Version != was.Version || in.Due != 0 && (!(Job{n}).Active() || was.Generation != js.at.Generation) {
 		return tree.ErrStale
 	}
 	n.job.Timer = tree.Timer{
-		Version: t.epoch, SetAt: in.Now, Generation: t.at.Generation, Next: in.Next, Last: in.Due, Handled: was.Handled, Problem: in.Problem,
+		Version: js.epoch, SetAt: in.Now, Generation: js.at.Generation, Next: in.Next, Last: in.Due, Handled: was.Handled, Problem: in.Problem,
 	}
-	t.markChanged(n)
+	js.changes.markChanged(n)
 	if in.Due == 0 {
 		// After a restore, nobody knows whether the runs that waited in the snapshot have taken place.
-		t.cancelUnstartedRuns(n, newMessage("job.restored"), func(run tree.JobRun) bool { return run.Generation != t.at.Generation })
+		js.cancelUnstartedRuns(n, newMessage("job.restored"), func(run tree.JobRun) bool { return run.Generation != js.at.Generation })
 		return nil
 	}
 	handled := tree.Span{From: in.Due, To: in.Due}
@@ -64,13 +64,13 @@ func (t *Tree) setTimer(n *node, in tree.JobTick) error {
 		handled.From = cmp.Or(was.Last, in.Due)
 	}
 	n.job.Timer.Handled = addSpan(was.Handled, handled)
-	t.onJobDue(n, in)
+	js.onJobDue(n, in)
 	return nil
 }
 
 // clearTimer resets the timer, so that the leader computes the next due time from the current time.
-func (t *Tree) clearTimer(j *jobState) {
-	j.Timer = tree.Timer{Version: t.epoch, Handled: j.Timer.Handled}
+func (env *stepEnv) clearTimer(j *jobState) {
+	j.Timer = tree.Timer{Version: env.epoch, Handled: j.Timer.Handled}
 }
 
 // addSpan adds a span to a sorted list. If the list gets too long, the two closest spans are merged.
@@ -96,23 +96,23 @@ func addSpan(spans []tree.Span, add tree.Span) []tree.Span {
 }
 
 // onJobDue creates the run for a due time, unless the settings missed or overlap forbid it.
-func (t *Tree) onJobDue(n *node, in tree.JobTick) {
+func (js *jobs) onJobDue(n *node, in tree.JobTick) {
 	run := tree.JobRun{Due: in.Due}
 	cause := causeOfRun(run)
 	switch full := n.describeOverlapRefusal(); {
 	case in.Late && n.spec.Job.Missed == tree.MissedSkip:
-		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", newMessage("job.missed")))
+		js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", newMessage("job.missed")))
 	case full != "":
 		n.job.Skipped++
 		if n.life.mayHaveProcess() {
-			n.job.Attempt.SkippedDue, n.job.Attempt.SkippedAt = in.Due, t.at.Time
+			n.job.Attempt.SkippedDue, n.job.Attempt.SkippedAt = in.Due, js.at.Time
 		}
-		t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", full))
+		js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", full))
 	case in.Late:
 		cause.Detail = string(newMessage("job.late", text(cause.Detail)))
 		fallthrough
 	default:
-		t.addRun(n, run, cause)
+		js.addRun(n, run, cause)
 	}
 }
 
@@ -122,23 +122,23 @@ const makeUpWithin = 2 * time.Minute
 
 // makeUpSkippedRun queues a run for a due time that was skipped because of an attempt that has turned out
 // to be lost with its node. That attempt was probably dead already, so the due time counts as missed.
-func (t *Tree) makeUpSkippedRun(n *node, lost attempt) {
+func (js *jobs) makeUpSkippedRun(n *node, lost attempt) {
 	j := n.job
-	if lost.SkippedDue == 0 || t.at.Time-lost.SkippedAt > makeUpWithin || n.spec.Job.Missed != tree.MissedRunOnce {
+	if lost.SkippedDue == 0 || js.at.Time-lost.SkippedAt > makeUpWithin || n.spec.Job.Missed != tree.MissedRunOnce {
 		return
 	}
 	if j.Run != nil || len(j.Queue) > 0 || !n.life.isOnSchedule() { // a retry or a queued run does the work
 		return
 	}
 	j.Runs++
-	run := tree.JobRun{Number: j.Runs, Status: tree.RunQueued, Due: lost.SkippedDue, Generation: t.at.Generation}
+	run := tree.JobRun{Number: j.Runs, Status: tree.RunQueued, Due: lost.SkippedDue, Generation: js.at.Generation}
 	j.Queue = append(j.Queue, run)
-	t.recordDecision(n, tree.VerdictWait, causeOfRun(run), newMessage("job.makes-up", numberText(run.Number)))
+	js.journal.recordDecision(n, tree.VerdictWait, causeOfRun(run), newMessage("job.makes-up", numberText(run.Number)))
 }
 
 // onRunJob creates a run on request.
-func (t *Tree) onRunJob(in tree.RunJob) error {
-	n, err := t.findStartable(in.Path)
+func (js *jobs) onRunJob(in tree.RunJob) error {
+	n, err := js.nodes.findStartable(in.Path)
 	switch args := strings.Join(in.Args, " "); {
 	case err != nil:
 		return err
@@ -154,7 +154,7 @@ func (t *Tree) onRunJob(in tree.RunJob) error {
 		return refusalError("job.busy", text(n.path), n.describeOverlapRefusal())
 	}
 	run := tree.JobRun{Args: in.Args, By: in.By, Request: in.Request}
-	t.addRun(n, run, causeOfRun(run))
+	js.addRun(n, run, causeOfRun(run))
 	return nil
 }
 
@@ -171,30 +171,30 @@ func (n *node) describeOverlapRefusal() text {
 }
 
 // addRun starts a new run, or queues it behind the other runs.
-func (t *Tree) addRun(n *node, run tree.JobRun, cause tree.Cause) {
+func (js *jobs) addRun(n *node, run tree.JobRun, cause tree.Cause) {
 	j := n.job
 	j.Runs++
-	run.Number, run.Status, run.Generation = j.Runs, tree.RunQueued, t.at.Generation
+	run.Number, run.Status, run.Generation = j.Runs, tree.RunQueued, js.at.Generation
 	if n.life.Phase == tree.PhaseScheduled && len(j.Queue) == 0 {
-		t.startRun(n, run, cause)
+		js.startRun(n, run, cause)
 		return
 	}
-	t.recordDecision(n, tree.VerdictWait, cause, newMessage("job.queued", numberText(run.Number)))
+	js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.queued", numberText(run.Number)))
 	if n.spec.Job.Overlap == tree.OverlapReplace {
 		replaced := newMessage("job.replaced", numberText(run.Number))
-		t.cancelQueuedRuns(n, replaced, func(tree.JobRun) bool { return true })
+		n.cancelQueuedRuns(&js.stepEnv, replaced, func(tree.JobRun) bool { return true })
 		if j.Run != nil && j.Attempt.Result != tree.RunCancelled {
-			t.stopRun(n, tree.RunCancelled, tree.Cause{Kind: tree.CauseSchedule, Detail: string(replaced)})
+			js.stopRun(n, tree.RunCancelled, tree.Cause{Kind: tree.CauseSchedule, Detail: string(replaced)})
 		}
 	}
 	j.Queue = append(j.Queue, run)
 }
 
 // startRun starts the first attempt of a run.
-func (t *Tree) startRun(n *node, run tree.JobRun, cause tree.Cause) {
+func (js *jobs) startRun(n *node, run tree.JobRun, cause tree.Cause) {
 	n.job.Run, n.life.Restarts, n.life.Moves = &run, 0, 0
-	t.startNextLife(n, startOptions{reason: string(cause.Kind)})
-	t.recordDecision(n, tree.VerdictStart, cause, newMessage("job.starts", numberText(run.Number)))
+	js.lives.startNextLife(n, startOptions{reason: string(cause.Kind)})
+	js.journal.recordDecision(n, tree.VerdictStart, cause, newMessage("job.starts", numberText(run.Number)))
 }
 
 func causeOfRun(run tree.JobRun) tree.Cause {
@@ -207,9 +207,9 @@ func causeOfRun(run tree.JobRun) tree.Cause {
 // KeepHandled copies the due times and run numbers that present has already used into t, a tree from a
 // snapshot that replaces present. So none of them is used twice.
 func (t *Tree) KeepHandled(present *Tree) {
-	for _, p := range present.jobs {
-		if n := t.byPath[p.path]; n != nil && n.job != nil {
-			t.invalidateDigest(n)
+	for _, p := range present.nodes.jobs {
+		if n := t.nodes.byPath[p.path]; n != nil && n.job != nil {
+			t.changes.invalidateDigest(n)
 			n.job.Runs = max(n.job.Runs, p.job.Runs)
 			for _, s := range p.job.Timer.Handled {
 				n.job.Timer.Handled = addSpan(n.job.Timer.Handled, s)

@@ -16,14 +16,14 @@ type Job struct{ n *node }
 
 // Job returns the job at a path; false if there is none.
 func (t *Tree) Job(path string) (Job, bool) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	return Job{n}, n != nil && n.job != nil
 }
 
 // Jobs lists the jobs in start order.
 func (t *Tree) Jobs() iter.Seq[Job] {
 	return func(yield func(Job) bool) {
-		for _, n := range t.jobs {
+		for _, n := range t.nodes.jobs {
 			if !yield(Job{n}) {
 				return
 			}

@@ -111,7 +111,7 @@ func TestEndOfRunIsNoCrash(t *testing.T) {
 	p := newPlayer(t, "shop\n  job temporary schedule=manual", "start")
 	for directive, want := range map[string]string{"crash shop/job": "exit", "crash shop/job oom=limit": "oom"} {
 		p.play("run-job shop/job", "settle", directive)
-		p.expect(want, p.tree.lastDecision(p.tree.byPath["shop/job"]).Cause.Kind)
+		p.expect(want, p.tree.journal.lastDecision(p.tree.nodes.byPath["shop/job"]).Cause.Kind)
 	}
 }
 
@@ -186,7 +186,7 @@ func TestKeepHandled(t *testing.T) {
 	p.tick(10, 20)
 	p.tick(20, 30)
 	snapshot.KeepHandled(p.tree)
-	j := snapshot.byPath["shop/job"].job
+	j := snapshot.nodes.byPath["shop/job"].job
 	p.expect("2 [{10 20}]", j.Runs, j.Timer.Handled)
 	if snapshot.Digest(jsonHasher{t}) == before {
 		t.Error("the digest has not changed")

@@ -35,7 +35,7 @@ func setJob(c *tree.ChildSpec, key, value string) (err error) {
 // nextHour is the tick of a leader for which each job is due once an hour. It sets the timer first.
 func (r *rig) nextHour(path string, late bool) tree.JobTick {
 	const hour = tree.WallTime(time.Hour / time.Millisecond)
-	timer := &r.tree.byPath[path].job.Timer
+	timer := &r.tree.nodes.byPath[path].job.Timer
 	due := cmp.Or(timer.Next, hour)
 	if timer.Generation != r.tree.at.Generation {
 		r.must(tree.JobTick{Path: path, Version: timer.Version, Now: 1, Next: due})
@@ -72,7 +72,7 @@ func withJobs(rt *rapid.T, children []tree.ChildSpec) []tree.ChildSpec {
 			continue
 		}
 		c.OnExhausted, c.Job = nil, &tree.Job{
-			Schedule: "@hourly", Missed: tree.MissedSkip, Keep: tree.MaxKeep, Timeout: pauses.Draw(rt, "timeout"),
+			Schedule: "@hourly", Missed: tree.MissedSkip, Keep: tree.MaxKeep, Timeout: timeSteps.Draw(rt, "timeout"),
 			Overlap: rapid.SampledFrom([]tree.Overlap{tree.OverlapSkip, tree.OverlapQueue, tree.OverlapReplace}).Draw(rt, "overlap"),
 		}
 	}
@@ -104,7 +104,7 @@ func TestJobProperties(t *testing.T) {
 		w := jobWalk{r, make(map[*tree.JobRun]tree.Epoch), make(map[*tree.JobRun]bool)}
 		for range 80 {
 			w.random(rt)
-			for _, n := range r.tree.jobs {
+			for _, n := range r.tree.nodes.jobs {
 				w.check(n)
 			}
 		}
@@ -116,7 +116,7 @@ func (w jobWalk) random(rt *rapid.T) {
 	switch do := rapid.IntRange(0, 9).Draw(rt, "do"); {
 	case do%3 == 0:
 		w.obey(allNodes)
-	case do%3 == 1 || len(w.tree.jobs) == 0:
+	case do%3 == 1 || len(w.tree.nodes.jobs) == 0:
 		in := w.drawInput(rt)
 		if edit, ok := in.(tree.Edit); ok {
 			edit.Spec.Children = withJobs(rt, edit.Spec.Children)
@@ -124,9 +124,9 @@ func (w jobWalk) random(rt *rapid.T) {
 		}
 		_, _ = w.step(in)
 	default:
-		w.now += pauses.Draw(rt, "pause")
+		w.now += timeSteps.Draw(rt, "pause")
 		w.refresh()
-		n := w.tree.jobs[rapid.IntRange(0, len(w.tree.jobs)-1).Draw(rt, "job")]
+		n := w.tree.nodes.jobs[rapid.IntRange(0, len(w.tree.nodes.jobs)-1).Draw(rt, "job")]
 		ds, _ := w.step(rapid.SampledFrom([]tree.Input{
 			w.nextHour(n.path, false), tree.JobTick{Path: n.path},
 			tree.ChildEvent{Path: n.path, Epoch: n.life.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 1},
@@ -180,7 +180,7 @@ func TestJobLimits(t *testing.T) {
 	s := &script{level: 1}
 	s.newTree(t, "shop\n  job transient schedule=manual overlap=queue keep=1 max_restarts=20")
 	s.must(tree.Start{Path: "shop"})
-	j, ask := s.tree.byPath["shop/job"].job, tree.RunJob{Path: "shop/job"}
+	j, ask := s.tree.nodes.byPath["shop/job"].job, tree.RunJob{Path: "shop/job"}
 	if out := s.input(tree.RunJob{Path: ask.Path, Args: []string{strings.Repeat("x", tree.MaxArgs)}}); !strings.Contains(out, "4096 bytes") {
 		t.Errorf("long arguments: %s", out)
 	}

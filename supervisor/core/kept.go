@@ -17,25 +17,25 @@ import (
 // repeats them after the hello that brings it back.
 
 // keepLife sets the active life of n aside.
-func (t *Tree) keepLife(n *node) {
+func (ls *lives) keepLife(n *node) {
 	kept := n.life
 	n.saveRestartTally(kept)
-	t.restartDeadlines(n)
+	ls.plans.restartDeadlines(n)
 	if n.waitsToMove() { // its volumes cannot leave a lost node
-		t.setPlannedMove(n, nil)
+		ls.plans.setPlannedMove(n, nil)
 	}
-	l := t.nextLife(kept, startOptions{reason: "failover:" + kept.Node})
+	l := ls.nextLife(kept, startOptions{reason: "failover:" + kept.Node})
 	l.Kept, l.Epoch, l.Alone, l.Bound = &kept, kept.Epoch, kept.Alone, kept.Bound
-	t.setWaitingPhase(n, l)
+	ls.setWaitingPhase(n, l)
 }
 
 // setWaitingPhase gives n the life l, which has a kept life, as paused or as pending.
-func (t *Tree) setWaitingPhase(n *node, l life) {
+func (ls *lives) setWaitingPhase(n *node, l life) {
 	l.Phase = tree.PhasePending
 	if n.effectivePause() != nil {
 		l.Phase = tree.PhasePaused
 	}
-	t.setLife(n, l)
+	ls.setLife(n, l)
 }
 
 // keptLife returns l.Kept with the changes that operators have made since.
@@ -46,12 +46,12 @@ func (l *life) keptLife() life {
 }
 
 // continueKeptLife undoes keepLife. Nobody has seen the worker serve in between, so MinReady starts again.
-func (t *Tree) continueKeptLife(n *node) {
+func (ls *lives) continueKeptLife(n *node) {
 	l := n.life.keptLife()
 	if l.isServing() {
-		l.Readiness = &readiness{Since: t.at.Time}
+		l.Readiness = &readiness{Since: ls.at.Time}
 	}
-	t.setLife(n, l)
+	ls.setLife(n, l)
 	n.life.Since, n.life.Readiness = l.Since, l.Readiness // setLife has reset them for the new phase
 	if r := n.restarts; r != nil {
 		r.tallies = slices.DeleteFunc(r.tallies, func(y tally) bool { return y.Epoch == l.Epoch })
@@ -59,40 +59,40 @@ func (t *Tree) continueKeptLife(n *node) {
 }
 
 // onSettleKept continues some kept lives, and ends others as the loss of their node would have.
-func (t *Tree) onSettleKept(in tree.SettleKept) error {
-	continued, ended := t.findKept(in.Continue), t.findKept(in.End)
+func (nl *nodeLosses) onSettleKept(in tree.SettleKept) error {
+	continued, ended := nl.findKept(in.Continue), nl.findKept(in.End)
 	if len(continued)+len(ended) == 0 {
 		return tree.ErrStale
 	}
 	for _, n := range slices.Concat(continued, ended) {
 		if n.life.Stranded {
-			t.unstrandLife(n)
+			nl.lives.unstrandLife(n)
 		} else {
-			t.continueKeptLife(n)
+			nl.lives.continueKeptLife(n)
 		}
 	}
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
 	var lost []*node
 	for _, n := range ended {
 		if n.life.Phase == tree.PhaseStopping {
-			t.finishLostStop(n, true, cause, newMessage("ended-with-node"))
-		} else if t.endLostLife(n, cause) {
+			nl.lives.finishLostStop(n, true, cause, newMessage("ended-with-node"))
+		} else if nl.endLostLife(n, cause) {
 			lost = append(lost, n)
 		}
 	}
-	t.restartDisplaced(lost, startOptions{wasKept: true, reason: "failover:" + in.Node}, cause)
+	nl.supervision.restartDisplaced(lost, startOptions{wasKept: true, reason: "failover:" + in.Node}, cause)
 	for _, n := range continued {
 		if n.life.Phase == tree.PhaseRunning { // otherwise it is still starting, or its group restarts
-			t.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("kept.continues"))
+			nl.journal.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("kept.continues"))
 		}
 	}
 	return nil
 }
 
 // findKept returns the workers at the paths that have a kept life, in start order.
-func (t *Tree) findKept(paths []string) (found []*node) {
+func (nl *nodeLosses) findKept(paths []string) (found []*node) {
 	for _, path := range paths {
-		if n := t.nodeWithLife(path); n != nil && n.life.isKept() {
+		if n := nl.nodes.nodeWithLife(path); n != nil && n.life.isKept() {
 			found = append(found, n)
 		}
 	}

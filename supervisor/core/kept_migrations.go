@@ -10,11 +10,11 @@ import "github.com/selfware/selfware/tree"
 
 // RunningMigrations returns the migrations of a Compose project that may have a process, including those that the spec no
 // longer has.
-func (t *Tree) RunningMigrations() (workers []Inspected) { return t.runningMigrations() }
+func (t *Tree) RunningMigrations() (workers []Inspected) { return t.compose.runningMigrations() }
 
-func (t *Tree) runningMigrations() (workers []Inspected) {
-	for _, m := range t.compose.Migrations {
-		if n := t.workerOf(m); n != nil {
+func (cp *composeProject) runningMigrations() (workers []Inspected) {
+	for _, m := range cp.Migrations {
+		if n := cp.workerOf(m); n != nil {
 			workers = append(workers, Inspected{n})
 		}
 	}
@@ -23,12 +23,12 @@ func (t *Tree) runningMigrations() (workers []Inspected) {
 
 // mustStrand reports whether n is a migration that its lost node may go on running. That includes a migration in its
 // back-off, which the node ends by itself, and a migration whose order to stop may not have arrived.
-func (t *Tree) mustStrand(n *node) bool {
-	if t.oldRulesLackDeployRules() {
+func (cp *composeProject) mustStrand(n *node) bool {
+	if cp.oldRulesLackDeployRules() {
 		return false
 	}
 	l := &n.life
-	return t.indexOfMigration(n) >= 0 && !l.Exclusive && !l.isEndedByOperator()
+	return cp.indexOfMigration(n) >= 0 && !l.Exclusive && !l.isEndedByOperator()
 }
 
 // isEndedByOperator reports whether the life is stopping because an operator has stopped or restarted it.
@@ -36,31 +36,31 @@ func (l *life) isEndedByOperator() bool {
 	return l.isStoppedByOperator() || l.isRestarting() && l.Start == string(tree.CauseOperator)
 }
 
-func (t *Tree) strandLife(n *node) {
+func (ls *lives) strandLife(n *node) {
 	if n.waitsToMove() {
-		t.setPlannedMove(n, nil)
+		ls.plans.setPlannedMove(n, nil)
 	}
 	l := n.life
 	l.Stranded, l.Last, l.Node = true, l.Node, ""
-	t.setLife(n, l)
+	ls.setLife(n, l)
 }
 
 // unstrandLife undoes strandLife.
-func (t *Tree) unstrandLife(n *node) {
+func (ls *lives) unstrandLife(n *node) {
 	l := n.life
 	l.Stranded, l.Node = false, l.Last
-	t.setLife(n, l)
+	ls.setLife(n, l)
 }
 
 // endStrandedForOperator ends the stranded lives that an operator has asked to stop, without waiting for their nodes. Any
 // other stop, such as the restart of a group, waits.
-func (t *Tree) endStrandedForOperator(in tree.Input) {
-	for _, c := range t.runningMigrations() {
+func (nl *nodeLosses) endStrandedForOperator(in tree.Input) {
+	for _, c := range nl.compose.runningMigrations() {
 		n, l := c.n, &c.n.life
 		isStopping := l.Stranded && l.Phase == tree.PhaseStopping
 		if isStopping && (l.isEndedByOperator() || n.isEndedBy(in)) {
-			t.unstrandLife(n)
-			t.finishLostStop(n, true, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node}, newMessage("kept.given-up"))
+			nl.lives.unstrandLife(n)
+			nl.lives.finishLostStop(n, true, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node}, newMessage("kept.given-up"))
 		}
 	}
 }

@@ -94,7 +94,7 @@ func TestKeptMigrationProtectsItsKeptDatabase(t *testing.T) {
 
 func TestKeptMigrationGivesUpItsMove(t *testing.T) {
 	p := newPlayerAt(t, 6, projectText("db", "migrate replicas=2", 1), "compose", "boot", "drain n1")
-	waiting := p.tree.byPath["t/migrate/2"]
+	waiting := p.tree.nodes.byPath["t/migrate/2"]
 	p.expect("true", waiting.waitsToMove())
 	p.play("lose n1 tied=(t/migrate/2)")
 	p.expect("true running <nil>", waiting.life.Stranded, waiting.life.Phase, waiting.plannedMove())
@@ -110,8 +110,8 @@ func TestUprootedTreeHasNoKeptMigration(t *testing.T) {
 // A lost node ends the back-off by itself.
 func TestMigrationInItsBackoffProtectsOnlyWhileItIsKept(t *testing.T) {
 	p := newPlayerAt(t, 6, "t backoff=fixed:5s"+projectText("db", "migrate", 1)[1:], "compose", "boot", "crash t/migrate")
-	db := p.tree.byPath["t/db"]
-	p.expect("false", p.tree.isProtected(db))
+	db := p.tree.nodes.byPath["t/db"]
+	p.expect("false", p.tree.compose.isProtected(db))
 	p.play(loseMigration)
-	p.expect("true", p.tree.isProtected(db))
+	p.expect("true", p.tree.compose.isProtected(db))
 }

@@ -27,18 +27,18 @@ func TestContinuedRunKeepsItsAge(t *testing.T) {
 	p.play("at 20s", "kept n1 continue=(shop/db)")
 	status, _ := p.tree.Child("shop/db")
 	servingSince, _ := p.tree.ServingSince("shop/db")
-	p.expect("0s 20s []", status.Since, servingSince, p.tree.byPath["shop/db"].readRestartState().tallies)
+	p.expect("0s 20s []", status.Since, servingSince, p.tree.nodes.byPath["shop/db"].readRestartState().tallies)
 }
 
 func TestContinuedRunKeepsAReset(t *testing.T) {
 	p := newKeptDatabase(t, "crash shop/db", "settle now")
 	p.play("reset shop/db", "kept n1 continue=(shop/db)")
-	p.expect("0", p.tree.byPath["shop/db"].life.Crashes)
+	p.expect("0", p.tree.nodes.byPath["shop/db"].life.Crashes)
 }
 
 func TestKeptWorkerGivesUpItsMove(t *testing.T) {
 	p := newPlayerAt(t, 5, "shop\n  db replicas=2", "boot", "drain n1")
-	waiting := p.tree.byPath["shop/db/2"]
+	waiting := p.tree.nodes.byPath["shop/db/2"]
 	p.expect("true", waiting.waitsToMove())
 	p.play("lose n1 tied=(shop/db/2)")
 	p.expect("true false", waiting.life.Kept != nil, waiting.plannedMove() != nil)
@@ -54,11 +54,11 @@ func TestUprootedTreeHasNoKeptLife(t *testing.T) {
 func TestPausedKeptWorkerKeepsItsPlannedRestart(t *testing.T) {
 	p := newPlayerAt(t, 5, "shop update=1:10s\n  db volume replicas=3", "boot", "stop shop/db/3", "settle")
 	p.play("restart shop/db rolling", "lose n1 tied=(shop/db/2)", "rest shop/db/2", "place shop/db/1 n2", "up shop/db/1", "at 10s", "advance")
-	p.expect("true false", p.tree.byPath["shop/db/2"].plannedRestart() != nil, p.tree.byPath["shop/db/3"].plannedRestart() != nil)
+	p.expect("true false", p.tree.nodes.byPath["shop/db/2"].plannedRestart() != nil, p.tree.nodes.byPath["shop/db/3"].plannedRestart() != nil)
 }
 
 func TestRollingRestartPlansNothingForAStoppedWorker(t *testing.T) {
 	p := newPlayerAt(t, 5, "shop update=1:10s\n  db replicas=2", "boot", "stop shop/db/2", "settle")
-	workers := p.tree.workersToRestartInTurns(p.tree.byPath["shop/db"], tree.Restart{Rolling: true})
+	workers := p.tree.operator.workersToRestartInTurns(p.tree.nodes.byPath["shop/db"], tree.Restart{Rolling: true})
 	p.expect("1 shop/db/1", len(workers), workers[0].path)
 }

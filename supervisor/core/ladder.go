@@ -26,7 +26,7 @@ type Rung struct {
 // cluster time now. The child's own limit comes first. Ladder mirrors handleFailure and giveUp. The
 // root, jobs and temporary children have no rungs.
 func (t *Tree) Ladder(path string, now time.Duration) (rungs []Rung) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil || n.parent == nil || n.spec == nil || n.job != nil || n.spec.RestartType == tree.Temporary {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (t *Tree) Ladder(path string, now time.Duration) (rungs []Rung) {
 		case n.isNamed():
 			r.Ends = n.path
 		case s.parent == nil:
-			r.Ends, r.RetryAfter = s.path, s.retryDelayAt(now, t.spec.RetryAfter, t.spec.RetryMax)
+			r.Ends, r.RetryAfter = s.path, s.retryDelayAt(now, t.nodes.spec.RetryAfter, t.nodes.spec.RetryMax)
 		case s.spec.OnExhausted != nil:
 			r.Ends, r.RetryAfter = s.path, s.retryDelayAt(now, s.spec.OnExhausted.RetryAfter, s.spec.OnExhausted.RetryMax)
 		case s.spec.RestartType != tree.Permanent:
@@ -73,7 +73,7 @@ type Outline struct {
 // Outline returns the outline of the child at path at the cluster time now, or false if there is no such
 // child.
 func (t *Tree) Outline(path string, now time.Duration) (Outline, bool) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil {
 		return Outline{}, false
 	}

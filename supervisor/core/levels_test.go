@@ -57,7 +57,7 @@ func TestNewSecretContinuesHaltedRolloutBelowLevel2(t *testing.T) {
 func TestFencedWorkerThatStaysHasItsOwnMessageFromLevel2(t *testing.T) {
 	for level, want := range map[int]string{1: "uprooted", 2: "uprooted.waits"} {
 		p := newPlayerAt(t, level, "shop\n  a exclusive stays", "start", "settle", "fenced shop/a")
-		p.expect(string(newMessage(want)), p.tree.lastDecision(p.tree.byPath["shop/a"]).Sentence)
+		p.expect(string(newMessage(want)), p.tree.journal.lastDecision(p.tree.nodes.byPath["shop/a"]).Sentence)
 	}
 }
 
@@ -75,7 +75,7 @@ func TestRestartTakesTurnsFromLevel2(t *testing.T) {
 	for level, want := range map[int]string{1: "0", 2: "2"} {
 		p := newPlayerAt(t, level, "shop\n  a\n  b", "start", "settle")
 		p.input(tree.Restart{Path: "shop", By: "ann", Rolling: true})
-		p.expect(want, len(p.tree.planned))
+		p.expect(want, len(p.tree.plans.planned))
 	}
 }
 

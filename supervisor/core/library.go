@@ -23,42 +23,42 @@ type Local struct{ *Tree }
 func NewLocal(spec tree.Spec, size int, children iter.Seq2[string, *tree.ChildSpec]) Local {
 	t := newEmptyTree(spec)
 	size++ // the root
-	t.host, t.preallocated, t.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
-	t.compactHistories, t.orderQueue, t.changed = make([]compactHistory, size), make([]*node, 0, size), make([]*node, 0, size)
-	root := t.buildSubtree(spec.Name, nil, nil, nil)
+	t.host, t.editor.preallocated, t.nodes.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
+	t.journal.compactHistories, t.queue.due, t.changes.changed = make([]compactHistory, size), make([]*node, 0, size), make([]*node, 0, size)
+	root := t.editor.buildSubtree(spec.Name, nil, nil, nil)
 	root.children = make([]*node, 0, size-1)
 	for id, c := range children {
-		t.buildChild(root, root.path+"/"+id, c)
+		t.editor.buildChild(root, root.path+"/"+id, c)
 	}
-	t.setRoot(root)
+	t.editor.setRoot(root)
 	return Local{t}
 }
 
 // Root returns the outermost supervisor.
-func (l Local) Root() *Child { return (*Child)(l.root) }
+func (l Local) Root() *Child { return (*Child)(l.nodes.root) }
 
 // Lookup returns the child at a path, or nil.
-func (l Local) Lookup(path string) *Child { return (*Child)(l.byPath[path]) }
+func (l Local) Lookup(path string) *Child { return (*Child)(l.nodes.byPath[path]) }
 
 // Find is like Lookup, but returns ErrUnknown if there is no such child.
 func (l Local) Find(path string) (*Child, error) {
-	n, err := l.findNode(path)
+	n, err := l.nodes.findNode(path)
 	return (*Child)(n), err
 }
 
 // Slots returns a bound for Child.Slot: all slots are lower.
-func (l Local) Slots() int { return len(l.compactHistories) }
+func (l Local) Slots() int { return len(l.journal.compactHistories) }
 
 // SetRootDecisionsOnly sets whether Step returns only the decisions about the root. The tree stores all decisions either way.
-func (l Local) SetRootDecisionsOnly(only bool) { l.rootDecisionsOnly = only }
+func (l Local) SetRootDecisionsOnly(only bool) { l.journal.rootDecisionsOnly = only }
 
 // HasChanged reports whether TakeChanged would yield a child.
-func (l Local) HasChanged() bool { return len(l.changed) > 0 }
+func (l Local) HasChanged() bool { return len(l.changes.changed) > 0 }
 
 // TakeChanged is like Changed, but yields the children. Do not call Step during the loop.
 func (l Local) TakeChanged() iter.Seq[*Child] {
 	return func(yield func(*Child) bool) {
-		for _, n := range l.takeChanged() {
+		for _, n := range l.changes.takeChanged() {
 			if !yield((*Child)(n)) {
 				return
 			}
@@ -67,7 +67,9 @@ func (l Local) TakeChanged() iter.Seq[*Child] {
 }
 
 // IsSettled reports whether no worker is starting or stopping, apart from those that are being removed.
-func (l Local) IsSettled() bool { return l.root.unsettled <= l.retiredUnsettled }
+func (l Local) IsSettled() bool { return l.nodes.root.unsettled <= l.lives.retiredUnsettled }
 
 // IsBatchStopping reports whether a life that the step with epoch e has ordered to stop is still stopping.
-func (l Local) IsBatchStopping(e tree.Epoch) bool { return l.stopping[batch{l.root, e}] > 0 }
+func (l Local) IsBatchStopping(e tree.Epoch) bool {
+	return l.queue.stopping[batch{l.nodes.root, e}] > 0
+}

@@ -7,12 +7,26 @@ import (
 )
 
 // This file has the inputs behind Handle.Add and Handle.Remove. They change the nodes in place, at a cost that does
-// not depend on the number of other children, and leave Tree.spec as it was built. They are no deploys: they begin
+// not depend on the number of other children, and leave the spec as it was built. They are no deploys: they begin
 // no rollout, and do not start a supervisor that has given up. No cluster gets these inputs.
 //
 // An Edit detaches a removed child at once, and stops all its workers together. A removal here has two steps
 // instead. The child first stops in its place, so the stop order holds and its id stays taken. It is dropped
 // when its goroutines have returned.
+
+// library handles the inputs of this file.
+type library struct {
+	*basics
+	retries     *retries
+	lives       *lives
+	supervision *supervision
+	editor      *editor
+
+	// plainSpecs has a spec for each restart type. The added workers that have no other setting share it.
+	plainSpecs []*tree.ChildSpec
+	// freeSlots are the values of node.ord that dropped nodes had.
+	freeSlots []int
+}
 
 // LocalAdd appends a copy of child to the supervisor at Path.
 type LocalAdd struct {
@@ -26,8 +40,8 @@ type LocalRetire struct{ tree.Stop }
 // LocalDrop takes a child out of the tree. None of its workers may be starting, running or stopping.
 type LocalDrop struct{ tree.Stop }
 
-func (t *Tree) onAdd(in *LocalAdd) error {
-	s, err := t.findBelowRunningSupervisors(in.Path)
+func (lb *library) onAdd(in *LocalAdd) error {
+	s, err := lb.nodes.findBelowRunningSupervisors(in.Path)
 	if err != nil {
 		return err
 	}
@@ -35,24 +49,24 @@ func (t *Tree) onAdd(in *LocalAdd) error {
 		return refusalError("supervisor-down", text(s.path), text(s.down))
 	}
 	path := s.path + "/" + in.Child.ID
-	if t.byPath[path] != nil {
+	if lb.nodes.byPath[path] != nil {
 		return specError("spec.id.twice", text(path), plainText(in.Child.ID))
 	}
-	c, size, err := t.specForAddedChild(s, in.Child)
+	c, size, err := lb.specForAddedChild(s, in.Child)
 	if err != nil {
 		return err
 	}
-	if t.size-1+size > tree.MaxChildren {
+	if lb.nodes.size-1+size > tree.MaxChildren {
 		return specError("spec.children", text(path), numberText(tree.MaxChildren))
 	}
-	top := t.buildSubtree(path, s, c, c.Children)
+	top := lb.editor.buildSubtree(path, s, c, c.Children)
 	top.pos, s.children = len(s.children), append(s.children, top)
-	t.addToCounters(s, 0, 0, top.notUp)
+	lb.lives.addToCounters(s, 0, 0, top.notUp)
 	top.walk(func(n *node) {
-		n.isAdded, n.ord, n.startedIn = true, t.takeSlot(), t.epoch
+		n.isAdded, n.ord, n.startedIn = true, lb.takeSlot(), lb.epoch
 		n.renumberChildren()
 		if n.isWorker() {
-			t.startWorker(n, operatorCause(in.By))
+			lb.supervision.startWorker(n, operatorCause(in.By))
 		}
 	})
 	return nil
@@ -60,22 +74,22 @@ func (t *Tree) onAdd(in *LocalAdd) error {
 
 // specForAddedChild validates the new child c of the supervisor s. It returns the spec for the child's node, and the
 // number of nodes that the child needs.
-func (t *Tree) specForAddedChild(s *node, c *tree.ChildSpec) (spec *tree.ChildSpec, size int, err error) {
+func (lb *library) specForAddedChild(s *node, c *tree.ChildSpec) (spec *tree.ChildSpec, size int, err error) {
 	isPlain := isPlainWorkerSpec(c)
 	if isPlain && tree.ValidID(c.ID) && s.countAncestors() < tree.MaxDepth {
-		for _, shared := range t.plainSpecs {
+		for _, shared := range lb.plainSpecs {
 			if shared.RestartType == c.RestartType {
 				return shared, 1, nil
 			}
 		}
 	}
 	own := tree.Spec{Name: s.path, RestartPolicy: s.policy, Children: []tree.ChildSpec{*c}}
-	if err := t.specWithOnlyChildren(s, own.Children).Validate(); err != nil {
+	if err := lb.specWithOnlyChildren(s, own.Children).Validate(); err != nil {
 		return nil, 0, err
 	}
 	spec = &tree.Shape{}.Outline(own).Children[0]
 	if isPlain {
-		t.plainSpecs = append(t.plainSpecs, spec)
+		lb.plainSpecs = append(lb.plainSpecs, spec)
 	}
 	return spec, own.Size(), nil
 }
@@ -86,66 +100,66 @@ func isPlainWorkerSpec(c *tree.ChildSpec) bool {
 }
 
 // specWithOnlyChildren returns a spec that has only s, the supervisors above s, and the given children of s.
-func (t *Tree) specWithOnlyChildren(s *node, children []tree.ChildSpec) tree.Spec {
+func (lb *library) specWithOnlyChildren(s *node, children []tree.ChildSpec) tree.Spec {
 	for ; s.parent != nil; s = s.parent {
 		above := *s.spec
 		above.Children = children
 		children = []tree.ChildSpec{above}
 	}
-	spec := t.spec
+	spec := lb.nodes.spec
 	spec.Children = children
 	return spec
 }
 
 // takeSlot returns the ord for an added node: the ord of a dropped node, or else a new one.
-func (t *Tree) takeSlot() (ord int) {
-	t.size++
-	if free := t.freeSlots; len(free) > 0 {
-		ord, t.freeSlots = free[len(free)-1], free[:len(free)-1]
+func (lb *library) takeSlot() (ord int) {
+	lb.nodes.size++
+	if free := lb.freeSlots; len(free) > 0 {
+		ord, lb.freeSlots = free[len(free)-1], free[:len(free)-1]
 		return ord
 	}
-	t.addCompactHistory()
-	return t.size - 1
+	lb.journal.addCompactHistory()
+	return lb.nodes.size - 1
 }
 
-func (t *Tree) onRetire(in LocalRetire) error {
-	n, err := t.findInSpec(in.Path)
+func (lb *library) onRetire(in LocalRetire) error {
+	n, err := lb.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	t.stopNodes(n, operatorCause(in.By))
+	lb.supervision.stopNodes(n, operatorCause(in.By))
 	n.walk(func(x *node) {
 		if x.isWorker() && !x.retired {
-			t.retiredUnsettled += x.unsettled
+			lb.lives.retiredUnsettled += x.unsettled
 		}
 		x.retired = true
 	})
 	return nil
 }
 
-func (t *Tree) onDrop(in *LocalDrop) error {
-	n, err := t.findNode(in.Path)
+func (lb *library) onDrop(in *LocalDrop) error {
+	n, err := lb.nodes.findNode(in.Path)
 	if err != nil {
 		return err
 	}
-	t.addToCounters(n.parent, 0, 0, -n.notUp)
+	lb.lives.addToCounters(n.parent, 0, 0, -n.notUp)
 	n.parent.removeChildAt(n.pos)
-	t.dropSubtree(n, operatorCause(in.By))
+	lb.dropSubtree(n, operatorCause(in.By))
 	return nil
 }
 
 // dropSubtree forgets n and everything below it, the last child first.
-func (t *Tree) dropSubtree(n *node, cause tree.Cause) {
+func (lb *library) dropSubtree(n *node, cause tree.Cause) {
 	for _, c := range slices.Backward(n.withoutGaps(n.children)) {
-		t.dropSubtree(c, cause)
+		lb.dropSubtree(c, cause)
 	}
-	t.setRetry(n, nil)
+	lb.retries.setRetry(n, nil)
 	n.parent, n.children = nil, nil
-	if n.isWorker() && !t.rootDecisionsOnly { // the history goes with the node, so the decision is only for readers
-		t.recordDecision(n, tree.VerdictRemove, cause, newMessage("leaves"))
+	if n.isWorker() && !lb.journal.rootDecisionsOnly { // the history goes with the node, so the decision is only for readers
+		lb.journal.recordDecision(n, tree.VerdictRemove, cause, newMessage("leaves"))
 	}
-	t.dropCompactHistory(n)
-	delete(t.byPath, n.path)
-	t.size--
-	t.freeSlots = append(t.freeSlots, n.ord)
+	lb.journal.dropCompactHistory(n)
+	delete(lb.nodes.byPath, n.path)
+	lb.nodes.size--
+	lb.freeSlots = append(lb.freeSlots, n.ord)
 }

@@ -27,7 +27,7 @@ func newLibraryTrees(t *testing.T) *libraryTrees {
 	l.short, _ = NewTree(spec)
 	l.whole, _ = NewTree(spec)
 	l.short.host, l.whole.host = LocalNode, LocalNode
-	l.short.compactHistories = make([]compactHistory, l.short.size)
+	l.short.journal.compactHistories = make([]compactHistory, l.short.nodes.size)
 	l.step(tree.Start{Path: "shop"})
 	l.report("shop/z", tree.EventStarted) // its history now differs from the others
 	return l
@@ -41,7 +41,7 @@ func (l *libraryTrees) step(in tree.Input) {
 
 func (l *libraryTrees) report(path string, event tree.EventType) {
 	l.t.Helper()
-	life := l.short.byPath[path].life
+	life := l.short.nodes.byPath[path].life
 	l.step(tree.ChildEvent{Path: path, Epoch: life.Epoch, Type: event, Ordered: life.Halted})
 }
 
@@ -53,7 +53,7 @@ func (l *libraryTrees) newAddInput(parent, id string) *LocalAdd {
 func (l *libraryTrees) expectWorkers(want string) {
 	l.t.Helper()
 	var workers []string
-	for _, n := range l.short.allWorkers() {
+	for _, n := range l.short.nodes.allWorkers() {
 		workers = append(workers, strings.TrimPrefix(n.path, "shop/")+"="+string(n.life.Phase))
 	}
 	if got := strings.Join(workers, " "); got != want {
@@ -63,7 +63,7 @@ func (l *libraryTrees) expectWorkers(want string) {
 
 func TestAddedChildStartsLastInItsSupervisor(t *testing.T) {
 	l := newLibraryTrees(t)
-	before := l.short.spec
+	before := l.short.nodes.spec
 	l.step(l.newAddInput("shop/s", "c"))
 	l.step(l.newAddInput("shop", "d"))
 	l.expectWorkers("a=starting s/b=starting s/c=starting z=running d=starting")
@@ -82,7 +82,7 @@ func TestRetiredChildStaysStoppedUntilItIsDropped(t *testing.T) {
 	l.expectWorkers("a=starting z=running")
 	l.step(l.newAddInput("shop", "s"))
 	l.expectWorkers("a=starting z=running s=starting")
-	if got, want := len(l.short.compactHistories), l.short.size+len(l.short.freeSlots); got != want {
+	if got, want := len(l.short.journal.compactHistories), l.short.nodes.size+len(l.short.library.freeSlots); got != want {
 		t.Errorf("%d histories are kept, want %d", got, want)
 	}
 }
@@ -172,7 +172,7 @@ func TestDroppedChildLeavesNoRetry(t *testing.T) {
 	l.step(LocalRetire{tree.Stop{Path: "shop/c"}})
 	l.report("shop/c", tree.EventExited)
 	l.step(&LocalDrop{tree.Stop{Path: "shop/c"}})
-	if kept := len(l.short.retrying); kept != 0 {
+	if kept := len(l.short.retries.retrying); kept != 0 {
 		t.Errorf("the tree still has %d retries", kept)
 	}
 }
@@ -197,10 +197,10 @@ func TestAddedWorkersShareASpecUnlessTheyHaveSettings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if core.byPath["shop/a"].spec != core.byPath["shop/b"].spec {
+	if core.nodes.byPath["shop/a"].spec != core.nodes.byPath["shop/b"].spec {
 		t.Error("two workers without settings have separate specs")
 	}
-	if core.byPath["shop/c"].spec.OnExhausted == nil {
+	if core.nodes.byPath["shop/c"].spec.OnExhausted == nil {
 		t.Error("a worker has lost its OnExhausted")
 	}
 }

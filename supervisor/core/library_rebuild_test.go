@@ -18,34 +18,34 @@ import (
 // stepByRebuilding is like Step, but adds and drops a child by rebuilding all nodes from a new spec, as a cluster
 // does. It is the reference for the edits in place. The tree must have its whole spec, and no compact histories.
 func (t *Tree) stepByRebuilding(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
-	t.at, t.epoch, t.out = at, at.Epoch(), nil
+	t.at, t.epoch, t.journal.out = at, at.Epoch(), nil
 	switch in := in.(type) {
 	case *LocalAdd:
-		s, err := t.findBelowRunningSupervisors(in.Path)
+		s, err := t.nodes.findBelowRunningSupervisors(in.Path)
 		if err != nil {
 			return nil, err
 		}
 		if s.down != "" {
 			return nil, refusalError("supervisor-down", text(s.path), text(s.down))
 		}
-		spec := withChildren(t.spec, s.path, func(old []tree.ChildSpec) []tree.ChildSpec {
+		spec := withChildren(t.nodes.spec, s.path, func(old []tree.ChildSpec) []tree.ChildSpec {
 			return slices.Concat(old, []tree.ChildSpec{*in.Child})
 		})
 		if err := spec.Validate(); err != nil {
 			return nil, err
 		}
-		t.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil).startAddedAndChanged(false)
+		t.editor.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil).startAddedAndChanged(false)
 	case *LocalDrop:
-		n := t.byPath[in.Path]
-		spec := withChildren(t.spec, n.parent.path, func(old []tree.ChildSpec) []tree.ChildSpec {
+		n := t.nodes.byPath[in.Path]
+		spec := withChildren(t.nodes.spec, n.parent.path, func(old []tree.ChildSpec) []tree.ChildSpec {
 			return slices.Concat(old[:n.pos], old[n.pos+1:])
 		})
-		t.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil)
+		t.editor.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil)
 	default:
 		return t.Step(in, at)
 	}
-	t.releaseOrders()
-	return t.out, nil
+	t.orders.releaseOrders()
+	return t.journal.out, nil
 }
 
 // withChildren returns a copy of spec in which the supervisor at path has the children that replace returns.
@@ -72,7 +72,7 @@ type nodeFacts struct {
 
 // listNodeFacts returns the facts about all nodes, sorted by compareStartOrder.
 func (t *Tree) listNodeFacts() (all []nodeFacts) {
-	for _, n := range slices.SortedFunc(maps.Values(t.byPath), compareStartOrder) {
+	for _, n := range slices.SortedFunc(maps.Values(t.nodes.byPath), compareStartOrder) {
 		siblings := strings.Join(t.Siblings(n.path), " ")
 		all = append(all, nodeFacts{t.statusWithReason(n, ""), n.unsettled, n.ending, n.notUp, n.startedIn, n.life.Released, n.life.Halted, siblings})
 	}
@@ -82,16 +82,16 @@ func (t *Tree) listNodeFacts() (all []nodeFacts) {
 // compareWithRebuilt returns an error if t, which is edited in place, differs from a tree that is rebuilt.
 func (t *Tree) compareWithRebuilt(rebuilt *Tree) error {
 	retiredUnsettled := 0
-	for _, n := range rebuilt.root.workersInSubtree() {
+	for _, n := range rebuilt.nodes.root.workersInSubtree() {
 		retiredUnsettled += boolToInt(n.retired) * n.unsettled
 	}
 	switch got, want := t.listNodeFacts(), rebuilt.listNodeFacts(); {
 	case !reflect.DeepEqual(got, want):
 		return fmt.Errorf("the nodes are\n%+v, not\n%+v", got, want)
-	case t.size != rebuilt.size || len(t.retrying) != len(rebuilt.retrying):
-		return fmt.Errorf("%d of %d nodes are retrying, not %d of %d", len(t.retrying), t.size, len(rebuilt.retrying), rebuilt.size)
-	case t.retiredUnsettled != retiredUnsettled:
-		return fmt.Errorf("%d retired workers are unsettled, not %d", t.retiredUnsettled, retiredUnsettled)
+	case t.nodes.size != rebuilt.nodes.size || len(t.retries.retrying) != len(rebuilt.retries.retrying):
+		return fmt.Errorf("%d of %d nodes are retrying, not %d of %d", len(t.retries.retrying), t.nodes.size, len(rebuilt.retries.retrying), rebuilt.nodes.size)
+	case t.lives.retiredUnsettled != retiredUnsettled:
+		return fmt.Errorf("%d retired workers are unsettled, not %d", t.lives.retiredUnsettled, retiredUnsettled)
 	case !reflect.ValueOf(*gap).IsZero():
 		return fmt.Errorf("the gap was changed: %+v", *gap)
 	}
@@ -134,12 +134,12 @@ func (r editSource) drawChild() *tree.ChildSpec {
 
 func (r editSource) drawInput(t *Tree) tree.Input {
 	var all []*node
-	t.root.walk(func(n *node) { all = append(all, n) })
+	t.nodes.root.walk(func(n *node) { all = append(all, n) })
 	n := pickOne(r, all...)
 	event := tree.ChildEvent{Path: n.path, Epoch: n.life.Epoch, Type: tree.EventExited, Reason: pickOne(r, tree.ExitNormal, tree.ExitError), Ordered: true}
 	isRemovable := n.parent != nil && n.instanceParentPath() == ""
 	switch what := r.IntN(16); {
-	case t.root.down != "":
+	case t.nodes.root.down != "":
 		return tree.Start{Path: t.Name()}
 	case isRemovable && (n.retired && n.ending == 0 || n.life.Phase == tree.PhaseFinished && what < 8):
 		return &LocalDrop{tree.Stop{Path: n.path}}
@@ -171,7 +171,7 @@ func TestEditsInPlaceEqualRebuilding(t *testing.T) {
 		spec := tree.Spec{Name: "t", Strategy: root.Strategy, RestartPolicy: root.RestartPolicy, AutoShutdown: root.AutoShutdown}
 		ours, _ := NewTree(spec)
 		rebuilt, _ := NewTree(spec)
-		ours.host, rebuilt.host, ours.compactHistories = LocalNode, LocalNode, make([]compactHistory, 1)
+		ours.host, rebuilt.host, ours.journal.compactHistories = LocalNode, LocalNode, make([]compactHistory, 1)
 		for i := range 400 {
 			in, at := r.drawInput(rebuilt), tree.Stamp{Index: uint64(i + 1), Time: time.Duration(i)}
 			got, err := ours.Step(in, at)
@@ -182,17 +182,17 @@ func TestEditsInPlaceEqualRebuilding(t *testing.T) {
 			if err := ours.compareWithRebuilt(rebuilt); err != nil {
 				t.Fatalf("series %d, step %d, %T%+v: %v", series, i, in, in, err)
 			}
-			for _, n := range rebuilt.root.workersInSubtree() { // the library sets this without an input
+			for _, n := range rebuilt.nodes.root.workersInSubtree() { // the library sets this without an input
 				n.owesRun = n.spec.RestartType == tree.Temporary && !n.life.Released && series%2 == 0
-				ours.byPath[n.path].owesRun = n.owesRun
+				ours.nodes.byPath[n.path].owesRun = n.owesRun
 			}
-			gaps.Add(ours.root.gaps)
-			reused.Add(len(ours.freeSlots))
+			gaps.Add(ours.nodes.root.gaps)
+			reused.Add(len(ours.library.freeSlots))
 		}
 		if got, want := ours.Children(), rebuilt.Children(); !reflect.DeepEqual(got, want) {
 			t.Fatalf("series %d: the children are\n%+v, not\n%+v", series, got, want)
 		}
-		for path := range rebuilt.byPath {
+		for path := range rebuilt.nodes.byPath {
 			if got, want := ours.History(path), rebuilt.History(path); !slices.Equal(got, want) {
 				t.Fatalf("series %d: the history of %s is\n%+v, not\n%+v", series, path, got, want)
 			}

@@ -33,8 +33,8 @@ func specError(id string, args ...text) error { return message.Refuse(nil, id, a
 func renderText(t text) string { return message.Today.Words(t) }
 
 // textToStore returns a text in the form in which the state stores it.
-func (t *Tree) textToStore(what text) string {
-	if t.oldRulesStoreSentences() {
+func (env *stepEnv) textToStore(what text) string {
+	if env.oldRulesStoreSentences() {
 		return message.First.Words(what)
 	}
 	return string(what)

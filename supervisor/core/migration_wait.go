@@ -19,86 +19,86 @@ type migrationWait struct {
 }
 
 // findBlockingMigration returns the migration that keeps n from its update, its stop or its start, or nil.
-func (t *Tree) findBlockingMigration(n *node) *node {
+func (dw *deployWaits) findBlockingMigration(n *node) *node {
 	switch {
 	case n.nextSpec != nil, n.life.Spared:
-		return t.findProtector(n)
+		return dw.compose.findProtector(n)
 	case n.shouldServe() && !n.life.mayHaveProcess():
-		return t.findEarlierMigration(n)
+		return dw.compose.findEarlierMigration(n)
 	}
 	return nil
 }
 
 // findAwaitedMigration returns a migration that keeps the rollout from completing, or nil.
-func (t *Tree) findAwaitedMigration() *node {
-	if len(t.compose.Migrations) == 0 || !t.rollout.isActive() {
+func (dw *deployWaits) findAwaitedMigration() *node {
+	if len(dw.compose.Migrations) == 0 || !dw.updates.rollout.isActive() {
 		return nil
 	}
-	for _, n := range t.allWorkers() {
-		if m := t.findBlockingMigration(n); m != nil {
+	for _, n := range dw.nodes.allWorkers() {
+		if m := dw.findBlockingMigration(n); m != nil {
 			return m
 		}
-		if t.isCorrectionPending() && t.mustFinish(n) && t.isProtected(n) {
-			return t.findProtector(n)
+		if dw.compose.isCorrectionPending() && dw.startOrder.mustFinish(n) && dw.compose.isProtected(n) {
+			return dw.compose.findProtector(n)
 		}
-		if n.hasHeldStart() && t.rollout.Phase == tree.RolloutReverting { // it returns to a first deploy that is still migrating
-			if y := t.newSearch().findUnmet(n).worker; y != nil && t.isProtected(y) {
-				return t.findProtector(y)
+		if n.hasHeldStart() && dw.updates.rollout.Phase == tree.RolloutReverting { // it returns to a first deploy that is still migrating
+			if y := dw.newSearch().findUnmet(n).worker; y != nil && dw.compose.isProtected(y) {
+				return dw.compose.findProtector(y)
 			}
 		}
 	}
 	return nil
 }
 
-func (t *Tree) migrationDeadline() time.Duration {
-	return cmp.Or(t.rollout.Policies[t.root.path].Deadline, tree.DefaultUpdateTime)
+func (up *updates) migrationDeadline() time.Duration {
+	return cmp.Or(up.rollout.Policies[up.nodes.root.path].Deadline, tree.DefaultUpdateTime)
 }
 
 // trackMigrationWait begins and ends rollout.Migration.
-func (t *Tree) trackMigrationWait() {
-	r := t.rollout
-	switch waits := r.isProgressing() && t.findAwaitedMigration() != nil; {
+func (ur *updater) trackMigrationWait() {
+	r := ur.updates.rollout
+	switch waits := r.isProgressing() && ur.waits.findAwaitedMigration() != nil; {
 	case waits:
-		r.Migration.Until = cmp.Or(r.Migration.Until, t.at.Time+t.migrationDeadline())
-		t.markChanged(t.root)
+		r.Migration.Until = cmp.Or(r.Migration.Until, ur.at.Time+ur.updates.migrationDeadline())
+		ur.changes.markChanged(ur.nodes.root)
 	case !waits && r != nil && r.Migration != migrationWait{}:
 		r.Migration = migrationWait{}
-		_ = t.onExtendDeadlines() // the wait does not count against the workers that can start only now
-		t.markChanged(t.root)
+		_ = ur.updates.onExtendDeadlines() // the wait does not count against the workers that can start only now
+		ur.changes.markChanged(ur.nodes.root)
 	}
 }
 
 // endOverdueMigrationWait handles a wait that has reached its Deadline, and reports whether there is such a wait.
-func (t *Tree) endOverdueMigrationWait() bool {
-	r, m := t.rollout, t.findAwaitedMigration()
-	if m == nil || !r.isProgressing() || r.Migration.IsOverdue || t.at.Time < r.Migration.Until {
+func (ur *updater) endOverdueMigrationWait() bool {
+	r, m := ur.updates.rollout, ur.waits.findAwaitedMigration()
+	if m == nil || !r.isProgressing() || r.Migration.IsOverdue || ur.at.Time < r.Migration.Until {
 		return false
 	}
-	why := newMessage("migration.overdue", text(m.path), durationText(t.migrationDeadline()))
-	switch cause := (tree.Cause{Kind: tree.CauseUpdate, Path: t.root.path, Detail: string(why)}); {
-	case !t.deploysRevision(), t.isCorrecting():
-	case r.Policies[t.root.path].AutoRevert:
-		t.revertRollout(nil, cause, why)
+	why := newMessage("migration.overdue", text(m.path), durationText(ur.updates.migrationDeadline()))
+	switch cause := (tree.Cause{Kind: tree.CauseUpdate, Path: ur.nodes.root.path, Detail: string(why)}); {
+	case !ur.updates.deploysRevision(), ur.compose.isCorrecting():
+	case r.Policies[ur.nodes.root.path].AutoRevert:
+		ur.revertRollout(nil, cause, why)
 	default:
-		t.haltRollout(cause, why)
+		ur.updates.haltRollout(cause, why)
 	}
-	t.rollout.Migration.IsOverdue = true // a rollback does not wait for another Deadline before it says so
-	t.markChanged(t.root)
+	ur.updates.rollout.Migration.IsOverdue = true // a rollback does not wait for another Deadline before it says so
+	ur.changes.markChanged(ur.nodes.root)
 	return true
 }
 
 // addMigrationWait adds the wait for a migration to the status of the rollout.
-func (t *Tree) addMigrationWait(s *tree.RolloutStatus) {
-	m := t.findAwaitedMigration()
-	if m == nil || !t.rollout.isProgressing() {
+func (dw *deployWaits) addMigrationWait(s *tree.RolloutStatus) {
+	m := dw.findAwaitedMigration()
+	if m == nil || !dw.updates.rollout.isProgressing() {
 		return
 	}
 	s.Migration = m.path
-	isBusy := slices.ContainsFunc(s.Trying, func(path string) bool { return path != m.path && !t.byPath[path].awaitsOrder() })
+	isBusy := slices.ContainsFunc(s.Trying, func(path string) bool { return path != m.path && !dw.nodes.byPath[path].awaitsOrder() })
 	switch {
-	case t.rollout.Migration.IsOverdue && !isBusy:
+	case dw.updates.rollout.Migration.IsOverdue && !isBusy:
 		s.Phase = tree.RolloutHalted
-		s.Why = cmp.Or(s.Why, renderText(newMessage("migration.overdue", text(m.path), durationText(t.migrationDeadline()))))
+		s.Why = cmp.Or(s.Why, renderText(newMessage("migration.overdue", text(m.path), durationText(dw.updates.migrationDeadline()))))
 	case !slices.Contains(s.Trying, m.path):
 		s.Trying = append(s.Trying, m.path)
 	}
@@ -106,6 +106,6 @@ func (t *Tree) addMigrationWait(s *tree.RolloutStatus) {
 
 // isOvertakenByRollback reports whether a rollback goes on with the children that start after y, although y still waits for a
 // migration. It does not if y is a migration that the rollback will run.
-func (t *Tree) isOvertakenByRollback(y *node) bool {
-	return t.isRollback() && t.isProtected(y) && (!t.mustFinish(y) || t.hasPostponedSkip(y))
+func (cp *composeProject) isOvertakenByRollback(y *node) bool {
+	return cp.revisions.isRollback() && cp.isProtected(y) && (!cp.startOrder.mustFinish(y) || cp.hasPostponedSkip(y))
 }

@@ -31,10 +31,10 @@ type migrationRun struct {
 }
 
 // dependenciesOf returns the paths of the children that the worker n starts after, directly or through others.
-func (t *Tree) dependenciesOf(n *node) (paths []string) {
+func (ni *nodeIndex) dependenciesOf(n *node) (paths []string) {
 	for queue := []*node{n}; len(queue) > 0; queue = queue[1:] {
 		for _, on := range queue[0].spec.StartsAfter {
-			if sibling := t.siblingOf(n.childInSpec(), on.ID); !slices.Contains(paths, sibling.path) {
+			if sibling := ni.siblingOf(n.childInSpec(), on.ID); !slices.Contains(paths, sibling.path) {
 				paths = append(paths, sibling.path)
 				queue = append(queue, sibling.workersInSubtree()...)
 			}
@@ -43,35 +43,35 @@ func (t *Tree) dependenciesOf(n *node) (paths []string) {
 	return paths
 }
 
-// indexOfMigration returns the index of n's run in t.compose.Migrations, or -1.
-func (t *Tree) indexOfMigration(n *node) int {
-	return slices.IndexFunc(t.compose.Migrations, func(m migrationRun) bool { return m.Path == n.path && m.Epoch == n.life.Epoch })
+// indexOfMigration returns the index of n's run in cp.Migrations, or -1.
+func (cp *composeProject) indexOfMigration(n *node) int {
+	return slices.IndexFunc(cp.Migrations, func(m migrationRun) bool { return m.Path == n.path && m.Epoch == n.life.Epoch })
 }
 
 // recordMigrations adds the migrations that have got their order to start.
-func (t *Tree) recordMigrations() {
-	if !t.compose.IsProject {
+func (cp *composeProject) recordMigrations() {
+	if !cp.IsProject {
 		return
 	}
-	for _, child := range slices.SortedFunc(maps.Keys(t.startOrder.finishers), compareStartOrder) {
+	for _, child := range slices.SortedFunc(maps.Keys(cp.startOrder.finishers), compareStartOrder) {
 		for _, n := range child.workersInSubtree() {
-			if n.life.orderedAction() == tree.Run && t.indexOfMigration(n) < 0 {
-				run := migrationRun{Ref: tree.Ref{Path: n.path, Epoch: n.life.Epoch}, Revision: t.revisionOf(n), Needs: t.dependenciesOf(n)}
-				t.compose.Migrations = append(slices.Clip(t.compose.Migrations), run)
+			if n.life.orderedAction() == tree.Run && cp.indexOfMigration(n) < 0 {
+				run := migrationRun{Ref: tree.Ref{Path: n.path, Epoch: n.life.Epoch}, Revision: cp.revisions.revisionOf(n), Needs: cp.nodes.dependenciesOf(n)}
+				cp.Migrations = append(slices.Clip(cp.Migrations), run)
 			}
 		}
 	}
 }
 
 // recordSuccesses updates compose.Succeeded.
-func (t *Tree) recordSuccesses() {
-	before := t.compose.Succeeded
-	t.compose.Succeeded = nil
-	if !t.hasDeployRules() || len(t.startOrder.finishers) == 0 {
+func (cp *composeProject) recordSuccesses() {
+	before := cp.Succeeded
+	cp.Succeeded = nil
+	if !cp.hasDeployRules() || len(cp.startOrder.finishers) == 0 {
 		return
 	}
 	succeeded := make(map[string]*tree.Program)
-	for child := range t.startOrder.finishers { // order-free: a map is filled
+	for child := range cp.startOrder.finishers { // order-free: a map is filled
 		for _, n := range child.workersInSubtree() {
 			if n.life.hasFinished() {
 				succeeded[n.path] = n.spec.Program
@@ -81,20 +81,20 @@ func (t *Tree) recordSuccesses() {
 		}
 	}
 	if len(succeeded) > 0 {
-		t.compose.Succeeded = succeeded
+		cp.Succeeded = succeeded
 	}
 }
 
 // hasMigrated reports whether n is a migration whose newest program has succeeded, even if it now runs again, as for a
 // new secret.
-func (t *Tree) hasMigrated(n *node) bool {
-	program := t.compose.Succeeded[n.path]
-	return program != nil && t.sameProgramExceptSecrets(program, cmp.Or(n.nextSpec, n.spec).Program)
+func (cp *composeProject) hasMigrated(n *node) bool {
+	program := cp.Succeeded[n.path]
+	return program != nil && cp.sameProgramExceptSecrets(program, cmp.Or(n.nextSpec, n.spec).Program)
 }
 
 // workerOf returns the worker of a run, or nil if the run is over.
-func (t *Tree) workerOf(m migrationRun) *node {
-	if n := t.nodeWithLife(m.Path); n != nil && n.life.Epoch == m.Epoch && n.life.mayHaveProcess() {
+func (cp *composeProject) workerOf(m migrationRun) *node {
+	if n := cp.nodes.nodeWithLife(m.Path); n != nil && n.life.Epoch == m.Epoch && n.life.mayHaveProcess() {
 		return n
 	}
 	return nil
@@ -109,25 +109,25 @@ func (l *life) isAtWork() bool {
 func (n *node) isAtOrBelow(path string) bool { return strings.HasPrefix(n.path+"/", path+"/") }
 
 // findProtector returns a running migration that is n or needs n, or nil.
-func (t *Tree) findProtector(n *node) *node {
-	if t.oldRulesLeaveUnprotected(n) {
+func (cp *composeProject) findProtector(n *node) *node {
+	if cp.oldRulesLeaveUnprotected(n) {
 		return nil
 	}
 	mayWork := n.life.isAtWork() || n.life.Kept != nil
-	for _, m := range t.compose.Migrations {
-		if y := t.workerOf(m); y != nil && y.life.isAtWork() && mayWork && (y == n || slices.ContainsFunc(m.Needs, n.isAtOrBelow)) {
+	for _, m := range cp.Migrations {
+		if y := cp.workerOf(m); y != nil && y.life.isAtWork() && mayWork && (y == n || slices.ContainsFunc(m.Needs, n.isAtOrBelow)) {
 			return y
 		}
 	}
 	return nil
 }
 
-func (t *Tree) isProtected(n *node) bool { return t.findProtector(n) != nil }
+func (cp *composeProject) isProtected(n *node) bool { return cp.findProtector(n) != nil }
 
 // findEarlierMigration returns a migration of an earlier revision beside which n must not start, or nil.
-func (t *Tree) findEarlierMigration(n *node) *node {
-	for _, m := range t.compose.Migrations {
-		if y := t.workerOf(m); y != nil && y != n && m.Revision != t.currentNumber() && t.mustFinish(n) {
+func (cp *composeProject) findEarlierMigration(n *node) *node {
+	for _, m := range cp.Migrations {
+		if y := cp.workerOf(m); y != nil && y != n && m.Revision != cp.revisions.currentNumber() && cp.startOrder.mustFinish(n) {
 			return y
 		}
 	}
@@ -136,146 +136,143 @@ func (t *Tree) findEarlierMigration(n *node) *node {
 
 // holdsBackMigration reports whether n is a migration that must not start now. A migration that waits for its update is not
 // tried again with its previous program.
-func (t *Tree) holdsBackMigration(n *node) bool {
-	isOutdated := t.compose.IsProject && n.nextSpec != nil && t.isInRollout(n) && t.mustFinish(n)
-	return isOutdated || t.findEarlierMigration(n) != nil || t.yieldsToDependency(n)
+func (dw *deployWaits) holdsBackMigration(n *node) bool {
+	isOutdated := dw.compose.IsProject && n.nextSpec != nil && dw.updates.isInRollout(n) && dw.startOrder.mustFinish(n)
+	return isOutdated || dw.compose.findEarlierMigration(n) != nil || dw.yieldsToDependency(n)
 }
 
 // yieldsToDependency reports whether the migration n must wait for the update of a child that it starts after. It waits
 // for an update that has begun. Unless n has its own turn, it also waits for an update that is due, because its next
 // run would protect that child again, and no restart could end the wait.
-func (t *Tree) yieldsToDependency(n *node) bool {
-	if !t.hasDeployRules() || !t.mustFinish(n) {
+func (dw *deployWaits) yieldsToDependency(n *node) bool {
+	if !dw.compose.hasDeployRules() || !dw.startOrder.mustFinish(n) {
 		return false
 	}
-	y := t.newSearch().search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
-	return y != nil && (y.watch != nil || n.watch == nil && t.rollout.isProgressing())
+	y := dw.newSearch().search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
+	return y != nil && (y.watch != nil || n.watch == nil && dw.updates.rollout.isProgressing())
 }
 
 // spareProtected marks the protected workers as spared before an edit, and returns them. Afterwards, the caller leaves the
 // mark only on those that are stopping. failed is as for applySpec.
-func (t *Tree) spareProtected(failed *node) []*node {
-	if len(t.compose.Migrations) == 0 {
+func (cp *composeProject) spareProtected(failed *node) []*node {
+	if len(cp.Migrations) == 0 {
 		return nil
 	}
-	protected := slices.DeleteFunc(t.allWorkers(), func(n *node) bool { return !t.isProtected(n) })
+	protected := slices.DeleteFunc(cp.nodes.allWorkers(), func(n *node) bool { return !cp.isProtected(n) })
 	for _, n := range protected {
-		t.setSpared(n, true)
+		cp.setSpared(n, true)
 	}
-	t.rollout.Migration.IsOverdue = slices.Contains(protected, failed) && t.mustFinish(failed) // it has missed its own Deadline
+	cp.updates.rollout.Migration.IsOverdue = slices.Contains(protected, failed) && cp.startOrder.mustFinish(failed) // it has missed its own Deadline
 	return protected
 }
 
-// allWorkers returns the workers of the spec, followed by those that are leaving.
-func (t *Tree) allWorkers() []*node { return append(t.root.workersInSubtree(), t.leavingNodes()...) }
-
-func (t *Tree) setSpared(n *node, isSpared bool) {
+func (cp *composeProject) setSpared(n *node, isSpared bool) {
 	if n.life.Spared != isSpared {
 		n.life.Spared = isSpared
-		t.markChanged(n)
+		cp.changes.markChanged(n)
 	}
 }
 
 // interruptSpared lets the order to stop go to n for a restart or a move, even if an edit has spared n.
-func (t *Tree) interruptSpared(n *node) {
-	if t.oldRulesLackDeployRules() {
+func (cp *composeProject) interruptSpared(n *node) {
+	if cp.oldRulesLackDeployRules() {
 		return
 	}
-	t.setSpared(n, false)
+	cp.setSpared(n, false)
 }
 
 // stopSparingVolumeUsers ends the removed workers that share a volume with workers that must move. The
 // last pass of the move waits for every user, so the others would be down for the rest of the migration.
-func (t *Tree) stopSparingVolumeUsers(moving []*node) {
-	for _, n := range t.leavingNodes() {
+func (cp *composeProject) stopSparingVolumeUsers(moving []*node) {
+	for _, n := range cp.nodes.leavingNodes() {
 		isOwn := func(name string) bool { return slices.Contains(n.volumeNames(), name) }
 		sharesVolume := func(y *node) bool {
 			return y.life.Node == n.life.Node && slices.ContainsFunc(y.volumeNames(), isOwn)
 		}
 		if n.life.Spared && slices.ContainsFunc(moving, sharesVolume) {
-			t.interruptSpared(n)
+			cp.interruptSpared(n)
 		}
 	}
 }
 
 // reinstateSpared takes n back into the supervisor s, if an earlier edit has removed and spared it.
-func (t *Tree) reinstateSpared(n, s *node) {
+func (ls *lives) reinstateSpared(n, s *node) {
 	l := n.life
 	if n.parent != nil || !l.Spared || l.Halted || s.down != "" {
 		return
 	}
 	l.Phase, l.Next, l.Then, l.Spared = tree.PhaseRunning, 0, "", false
-	t.setLife(n, l)
+	ls.setLife(n, l)
 	n.parent = s
 	n.exclusive = l.Exclusive && (s.exclusive || n.spec.Exclusive)
 }
 
 // postponeSkip makes a rollback skip n only when its run is over. It returns false unless n is a running migration.
-func (t *Tree) postponeSkip(n *node) bool {
-	i := t.indexOfMigration(n)
-	if i < 0 || !t.keepsRunningForMigration(n) {
+func (cp *composeProject) postponeSkip(n *node) bool {
+	i := cp.indexOfMigration(n)
+	if i < 0 || !cp.keepsRunningForMigration(n) {
 		return false
 	}
-	t.compose.Migrations = slices.Clone(t.compose.Migrations)
-	t.compose.Migrations[i].Skips = n.spec.Program
+	cp.Migrations = slices.Clone(cp.Migrations)
+	cp.Migrations[i].Skips = n.spec.Program
 	return true
 }
 
 // keepsRunningForMigration reports whether the changed worker n must wait for a turn, even if it has had one or has failed.
-func (t *Tree) keepsRunningForMigration(n *node) bool {
-	return t.isProtected(n) && n.life.isActive() && t.isInRollout(n)
+func (cp *composeProject) keepsRunningForMigration(n *node) bool {
+	return cp.isProtected(n) && n.life.isActive() && cp.updates.isInRollout(n)
 }
 
 // hasPostponedSkip reports whether n waits for an update to a program that a rollback skips.
-func (t *Tree) hasPostponedSkip(n *node) bool {
-	return n.nextSpec != nil && slices.ContainsFunc(t.compose.Migrations, func(m migrationRun) bool {
-		return m.Path == n.path && m.Skips != nil && t.sameProgramExceptSecrets(m.Skips, n.nextSpec.Program)
+func (cp *composeProject) hasPostponedSkip(n *node) bool {
+	return n.nextSpec != nil && slices.ContainsFunc(cp.Migrations, func(m migrationRun) bool {
+		return m.Path == n.path && m.Skips != nil && cp.sameProgramExceptSecrets(m.Skips, n.nextSpec.Program)
 	})
 }
 
 // forgetEndedMigrations drops the runs that are over, and carries out their postponed skips.
-func (t *Tree) forgetEndedMigrations() {
+func (ur *updater) forgetEndedMigrations() {
 	var running []migrationRun
-	for _, m := range t.compose.Migrations {
-		switch n := t.byPath[m.Path]; {
-		case t.workerOf(m) != nil:
+	for _, m := range ur.compose.Migrations {
+		switch n := ur.nodes.byPath[m.Path]; {
+		case ur.compose.workerOf(m) != nil:
 			running = append(running, m)
-		case n != nil && t.hasPostponedSkip(n):
-			t.skipEndedMigration(n)
+		case n != nil && ur.compose.hasPostponedSkip(n):
+			ur.skipEndedMigration(n)
 		}
 	}
-	if len(running) < len(t.compose.Migrations) && t.isCorrectionPending() {
-		t.rollout.Migration.IsOverdue = false // the next migration has a Deadline of its own
+	if len(running) < len(ur.compose.Migrations) && ur.compose.isCorrectionPending() {
+		ur.updates.rollout.Migration.IsOverdue = false // the next migration has a Deadline of its own
 	}
-	t.compose.Migrations = running
+	ur.compose.Migrations = running
 }
 
 // skipEndedMigration completes the rollback of n. It cancels a restart that this Step may have decided.
-func (t *Tree) skipEndedMigration(n *node) {
+func (ur *updater) skipEndedMigration(n *node) {
 	n.takeNextSpec()
-	t.newEdit(tree.Cause{Kind: tree.CauseRevert}).skipWorker(n, n.life.isStoppedByOperator())
-	t.rollout.Done++
-	t.recountRollout()
+	ur.editor.newEdit(tree.Cause{Kind: tree.CauseRevert}).skipWorker(n, n.life.isStoppedByOperator())
+	ur.updates.rollout.Done++
+	ur.updates.recountRollout()
 }
 
 // noteLateFinish corrects Version.Finished if n is a migration that finishes after its revision was replaced. A rollback to
 // that revision then skips n.
-func (t *Tree) noteLateFinish(n *node, ev *tree.ChildEvent) {
-	if t.indexOfMigration(n) >= 0 && !n.life.Halted && n.classifyEnd(ev).finished {
-		t.markFinished(n)
+func (cp *composeProject) noteLateFinish(n *node, ev *tree.ChildEvent) {
+	if cp.indexOfMigration(n) >= 0 && !n.life.Halted && n.classifyEnd(ev).finished {
+		cp.revisions.markFinished(n)
 	}
 }
 
 // markFinished adds n to Version.Finished of each previous revision that has its program.
-func (t *Tree) markFinished(n *node) {
-	t.versions = slices.Clone(t.versions)
-	t.invalidateSpecs()
-	for i, v := range t.versions {
-		if c, _ := childAt(v.Spec, n.pathInSpec()); c != nil && c.Program != nil && t.sameProgramExceptSecrets(n.spec.Program, c.Program) {
+func (rv *revisions) markFinished(n *node) {
+	rv.versions = slices.Clone(rv.versions)
+	rv.changes.invalidateSpecs()
+	for i, v := range rv.versions {
+		if c, _ := childAt(v.Spec, n.pathInSpec()); c != nil && c.Program != nil && rv.sameProgramExceptSecrets(n.spec.Program, c.Program) {
 			finished := make(map[string]bool)
 			maps.Copy(finished, v.Finished)
 			finished[n.pathInSpec()] = true
-			t.versions[i].Finished = finished
+			rv.versions[i].Finished = finished
 		}
 	}
 }

@@ -53,7 +53,7 @@ func (c *migrationChecker) check(r *rig) {
 		if db, isKnown := c.running[v.order.Ref]; isKnown {
 			running[v.order.Ref] = db
 		} else if v.ordered && strings.Contains(path, "/migrate") {
-			running[v.order.Ref] = r.tree.Name() + "/" + r.tree.nodeWithLife(path).spec.StartsAfter[0].ID
+			running[v.order.Ref] = r.tree.Name() + "/" + r.tree.nodes.nodeWithLife(path).spec.StartsAfter[0].ID
 		}
 	}
 	if c.isStrict && len(running) > 1 {
@@ -123,8 +123,8 @@ func TestPropertiesOfMigrations(t *testing.T) {
 		w.finishesMigrations = true
 		w.mustTry(tree.Start{Path: "t", By: "ann"})
 		ended.CountIf(w.checkNothingPlanned())
-		if len(w.tree.compose.Migrations) > 0 || w.tree.rollout.isProgressing() {
-			rt.Fatalf("left: %+v, %+v", w.tree.compose, w.tree.rollout)
+		if len(w.tree.compose.Migrations) > 0 || w.tree.updates.rollout.isProgressing() {
+			rt.Fatalf("left: %+v, %+v", w.tree.compose, w.tree.updates.rollout)
 		}
 	}, ended, disturbed)
 }
@@ -176,8 +176,8 @@ func TestRollbackWaitsForMigration(t *testing.T) {
 			p.play("settle")
 			p.expectRunning("halted(t/migrate) db=2 cache=1 web=1 migrate=2")
 			p.play(end, "settle")
-			p.expect("[t/migrate] [v1] false", p.tree.Skipped(), p.tree.Program("t/db").Argv, p.tree.rollout.isActive())
-			p.expect("false", p.tree.byPath["t/migrate"].exclusive)
+			p.expect("[t/migrate] [v1] false", p.tree.Skipped(), p.tree.Program("t/db").Argv, p.tree.updates.rollout.isActive())
+			p.expect("false", p.tree.nodes.byPath["t/migrate"].exclusive)
 		}
 	}
 }
@@ -263,7 +263,7 @@ func TestCrashAfterTrial(t *testing.T) {
 			p.edit(fmt.Sprintf(project, 2, c.keys))
 			p.play("settle now", "at 14s", "settle now")
 			p.play(strings.Split(c.events, ", ")...)
-			p.expect(string(c.want), p.tree.rollout.Phase)
+			p.expect(string(c.want), p.tree.updates.rollout.Phase)
 		})
 	}
 }
@@ -300,7 +300,7 @@ func TestRevisionOfAPostponedSkipCountsAsMigrated(t *testing.T) {
 func TestReinstatedDatabaseIsNoLongerSpared(t *testing.T) {
 	p := newPlayerAt(t, 5, "t edition=2"+projectText("db port=5432", "migrate", 1)[1:], "boot")
 	p.becomeComposeProject()
-	db := p.tree.byPath["t/db"]
+	db := p.tree.nodes.byPath["t/db"]
 	p.edit("t edition=2" + projectText("db port=5432 replicas=2", "migrate", 1)[1:])
 	p.expect("true true", db.life.Lingers, db.life.Spared)
 	p.play("exit t/migrate", "revert")
@@ -317,7 +317,7 @@ func TestReinstatedMigrationRunsOnlyOnce(t *testing.T) {
 		p.refresh()
 		p.edit(whole)
 		p.play("exit t/migrate", "settle")
-		p.expect("finished", p.tree.byPath["t/migrate"].life.Phase)
+		p.expect("finished", p.tree.nodes.byPath["t/migrate"].life.Phase)
 	}
 }
 
@@ -327,14 +327,14 @@ func TestRollbackLeavesAFailedDatabaseToItsMigration(t *testing.T) {
 	p.becomeComposeProject()
 	p.edit(projectText("db run=2", "migrate", 1))
 	p.play("settle now", "at 10s", "settle now")
-	db := p.tree.byPath["t/db"]
-	p.tree.revertRollout(db, tree.Cause{Kind: tree.CauseUpdate}, "")
-	p.expect("running true", db.life.Phase, p.tree.isProtected(db))
+	db := p.tree.nodes.byPath["t/db"]
+	p.tree.updater.revertRollout(db, tree.Cause{Kind: tree.CauseUpdate}, "")
+	p.expect("running true", db.life.Phase, p.tree.compose.isProtected(db))
 }
 
 func TestSparingChangesTheWorker(t *testing.T) {
 	p := newMigratingProject(t, "db")
-	p.tree.setSpared(p.tree.byPath["t/db"], true)
+	p.tree.compose.setSpared(p.tree.nodes.byPath["t/db"], true)
 	p.expect("true", slices.Contains(p.tree.Changed(), "t/db"))
 }
 
@@ -342,10 +342,10 @@ func TestStalledUpdateThatWaitsForAMigrationWakesAtTheEarlierTime(t *testing.T) 
 	p := newMigratingProject(t, "db")
 	p.edit(projectText("db", "migrate run=3", 2))
 	p.play("at 30s", "settle now")
-	r := p.tree.rollout
+	r := p.tree.updates.rollout
 	for _, offset := range []time.Duration{-time.Second, time.Second} {
 		r.StalledUntil = r.Migration.Until + offset
-		next, _ := p.tree.nextRolloutCheck()
+		next, _ := p.tree.updater.nextRolloutCheck()
 		p.expect(min(r.StalledUntil, r.Migration.Until).String(), next)
 	}
 }

@@ -46,7 +46,7 @@ func (p *namedPools) addPool(s *node) {
 // CountPlacedNames returns how many instances of the named pool at a path each node has, by its id. It returns false if there is no
 // such pool. Do not change the result.
 func (t *Tree) CountPlacedNames(pool string) (map[string]int, bool) {
-	counts, found := t.named.placed[t.byPath[pool]]
+	counts, found := t.named.placed[t.nodes.byPath[pool]]
 	return counts, found
 }
 
@@ -55,7 +55,7 @@ func (n *node) isNamed() bool { return n.parent != nil && n.parent.spec.IsNamedP
 
 // Names returns the sorted names in the named pool at a path. It returns false if there is no such pool.
 func (t *Tree) Names(pool string) ([]string, bool) {
-	s := t.byPath[pool]
+	s := t.nodes.byPath[pool]
 	if s == nil || !s.spec.IsNamedPool() {
 		return nil, false
 	}
@@ -104,10 +104,12 @@ func (p *namedPools) instanceAt(index int) *node {
 
 // CountNamesAboveMax returns how many children the tree would have in addition to the size of a spec, because its pools
 // keep their names when max is lowered.
-func (t *Tree) CountNamesAboveMax(spec *tree.Spec) (count int) { return t.countNamesAboveMax(spec) }
+func (t *Tree) CountNamesAboveMax(spec *tree.Spec) (count int) {
+	return t.pools.countNamesAboveMax(spec)
+}
 
-func (t *Tree) countNamesAboveMax(spec *tree.Spec) (count int) {
-	for _, s := range t.named.pools {
+func (ps *pools) countNamesAboveMax(spec *tree.Spec) (count int) {
+	for _, s := range ps.named.pools {
 		if c, _ := childAt(*spec, s.path); c.IsNamedPool() {
 			count += max(0, len(s.children)-c.Pool.Max)
 		}
@@ -116,46 +118,46 @@ func (t *Tree) countNamesAboveMax(spec *tree.Spec) (count int) {
 }
 
 // validateKeepsNames refuses a spec that lacks a pool with names, or that has no room for them.
-func (t *Tree) validateKeepsNames(spec *tree.Spec, nodes int) error {
-	for _, s := range t.named.pools {
+func (ps *pools) validateKeepsNames(spec *tree.Spec, nodes int) error {
+	for _, s := range ps.named.pools {
 		if c, _ := childAt(*spec, s.path); len(s.children) > 0 && !c.IsNamedPool() {
 			return refusalError("names.in-use", text(s.path), numberText(len(s.children)))
 		}
 	}
-	if above := t.countNamesAboveMax(spec); above > 0 && spec.SizeOn(nodes)+above > tree.MaxChildren {
+	if above := ps.countNamesAboveMax(spec); above > 0 && spec.SizeOn(nodes)+above > tree.MaxChildren {
 		return refusalError("names.no-room", text(spec.Name), numberText(above), numberText(tree.MaxChildren))
 	}
 	return nil
 }
 
-func (t *Tree) onChangeNames(in tree.ChangeNames) error {
-	s, err := t.findInSpec(in.Path)
+func (ur *updater) onChangeNames(in tree.ChangeNames) error {
+	s, err := ur.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	add, remove, err := t.findChangedNames(s, in)
+	add, remove, err := ur.pools.findChangedNames(s, in)
 	if err != nil || len(add)+len(remove) == 0 {
 		return err
 	}
-	e := t.newEdit(operatorCause(in.By))
+	e := ur.editor.newEdit(operatorCause(in.By))
 	for _, name := range slices.Backward(remove) {
-		e.removeNamed(t.byPath[s.path+"/"+name])
+		e.removeNamed(ur.nodes.byPath[s.path+"/"+name])
 	}
 	for _, name := range add {
 		e.addNamed(s, s.path+"/"+name)
 	}
-	t.markChanged(s)
-	t.markChanged(t.root)
+	ur.changes.markChanged(s)
+	ur.changes.markChanged(ur.nodes.root)
 	e.startAddedAndChanged(false)
-	t.continueWithNewInstances()
+	ur.continueWithNewInstances()
 	return nil
 }
 
 // findChangedNames checks a request, and returns the sorted names for which it makes a difference.
-func (t *Tree) findChangedNames(s *node, in tree.ChangeNames) (add, remove []string, err error) {
-	switch inFile, _ := childAt(t.spec, s.path); {
-	case t.deleting:
-		return nil, nil, refusalError("deleting", text(t.spec.Name))
+func (ps *pools) findChangedNames(s *node, in tree.ChangeNames) (add, remove []string, err error) {
+	switch inFile, _ := childAt(ps.nodes.spec, s.path); {
+	case ps.nodes.deleting:
+		return nil, nil, refusalError("deleting", text(ps.nodes.spec.Name))
 	case !s.spec.IsNamedPool() || !inFile.IsNamedPool(): // they differ while a child keeps its old form
 		return nil, nil, refusalError("names.no-pool", text(s.path))
 	}
@@ -164,7 +166,7 @@ func (t *Tree) findChangedNames(s *node, in tree.ChangeNames) (add, remove []str
 	}
 	add, remove = slices.Compact(slices.Sorted(slices.Values(in.Add))), slices.Compact(slices.Sorted(slices.Values(in.Remove)))
 	exists := func(name string) bool {
-		n := t.byPath[s.path+"/"+name]
+		n := ps.nodes.byPath[s.path+"/"+name]
 		return n != nil && n.parent == s
 	}
 	add = slices.DeleteFunc(add, exists)
@@ -184,45 +186,44 @@ func (s *node) searchInstance(path string) int {
 // addNamed is like rebuildNodes for one new instance of the pool s. An instance that is still stopping after its removal
 // returns to the pool, so its next process starts only after the previous one has exited.
 func (e *edit) addNamed(s *node, path string) {
-	t := e.t
 	n := e.rebuildChild(s, path, "", &s.spec.Children[0])
-	delete(t.leaving, n)
-	t.insertInstance(n)
+	delete(e.nodes.leaving, n)
+	e.pools.insertInstance(n)
 	n.unsettled, n.ending, n.notUp = 0, 0, 0
-	t.addToCounters(n, 0, boolToInt(n.life.Phase == tree.PhaseStopping), 0)
-	t.addToBatchCount(n, &n.life, +1)
-	t.includeInDigest(n)
-	t.markChanged(n)
+	e.lives.addToCounters(n, 0, boolToInt(n.life.Phase == tree.PhaseStopping), 0)
+	e.queue.addToBatchCount(n, &n.life, +1)
+	e.changes.includeInDigest(n)
+	e.changes.markChanged(n)
 }
 
 // insertInstance gives the named instance n its place among the children of its pool.
-func (t *Tree) insertInstance(n *node) {
+func (ps *pools) insertInstance(n *node) {
 	s := n.parent
 	n.pos, n.ord = 0, s.ord
 	s.children = slices.Insert(s.children, s.searchInstance(n.path), n)
-	t.size++
-	t.named.addPlaced(n, n.life.Node, +1)
+	ps.nodes.size++
+	ps.named.addPlaced(n, n.life.Node, +1)
 }
 
 // removeNamed is like rebuildNodes for one instance that leaves its pool.
 func (e *edit) removeNamed(n *node) {
-	t, s := e.t, n.parent
-	t.addToBatchCount(n, &n.life, -1)
-	t.addToCounters(n, 0, -n.ending, 0)
-	t.excludeFromDigest(n)
+	s := n.parent
+	e.queue.addToBatchCount(n, &n.life, -1)
+	e.lives.addToCounters(n, 0, -n.ending, 0)
+	e.changes.excludeFromDigest(n)
 	i := s.searchInstance(n.path)
 	s.children = slices.Delete(s.children, i, i+1)
-	t.size--
-	t.named.addPlaced(n, n.life.Node, -1)
+	e.nodes.size--
+	e.named.addPlaced(n, n.life.Node, -1)
 	e.removeChild(n)
-	t.forgetPlans(n)
+	e.plans.forgetPlans(n)
 }
 
 // restoreNamed adds a node for a stored child if it is an instance of a named pool.
-func (t *Tree) restoreNamed(instance string) {
-	if s := t.byPath[path.Dir(instance)]; s != nil && s.spec.IsNamedPool() && t.byPath[instance] == nil {
-		n := t.buildSubtree(instance, s, &s.spec.Children[0], nil)
+func (ed *editor) restoreNamed(instance string) {
+	if s := ed.nodes.byPath[path.Dir(instance)]; s != nil && s.spec.IsNamedPool() && ed.nodes.byPath[instance] == nil {
+		n := ed.buildSubtree(instance, s, &s.spec.Children[0], nil)
 		n.inheritExclusive(s.exclusive)
-		t.insertInstance(n)
+		ed.pools.insertInstance(n)
 	}
 }

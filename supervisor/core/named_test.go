@@ -19,7 +19,7 @@ func (r *rig) checkNamedPools() {
 	for pool, names := range r.tree.AllNames() {
 		want := make(map[string]int)
 		for _, name := range names {
-			if host := r.tree.byPath[pool+"/"+name].life.Node; host != "" {
+			if host := r.tree.nodes.byPath[pool+"/"+name].life.Node; host != "" {
 				want[host]++
 			}
 		}
@@ -43,7 +43,7 @@ func (p player) expectPool(want string) {
 	if r, isKnown := p.tree.Rollout(); isKnown {
 		got[0] = r.Phase
 	}
-	for _, n := range p.tree.byPath["t/p"].children {
+	for _, n := range p.tree.nodes.byPath["t/p"].children {
 		state := ""
 		if n.life.Phase != tree.PhaseRunning {
 			state = ":" + string(n.life.Phase)

@@ -25,9 +25,9 @@ const (
 	fitnessHealthy
 )
 
-func (t *Tree) fitnessOf(n *node) fitness {
+func (tr *trials) fitnessOf(n *node) fitness {
 	switch {
-	case t.wasFailing(n):
+	case tr.wasFailing(n):
 		return fitnessFailing
 	case !n.life.isServing():
 		return fitnessDown
@@ -38,10 +38,10 @@ func (t *Tree) fitnessOf(n *node) fitness {
 }
 
 // forgetOldRestarts prunes the restart window of a named instance when a rollout begins, for fitnessOf.
-func (t *Tree) forgetOldRestarts(n *node) {
+func (ur *updater) forgetOldRestarts(n *node) {
 	if n.isNamed() && len(n.restartWindow()) > 0 {
-		t.pruneWindow(n)
-		t.markChanged(n)
+		ur.reservations.pruneWindow(n)
+		ur.changes.markChanged(n)
 	}
 }
 
@@ -50,15 +50,15 @@ func (t *Tree) forgetOldRestarts(n *node) {
 func (n *node) staysFinished() bool { return n.isNamed() && n.life.hasFinished() }
 
 // markProven is called when the update of n is done. If n is a named instance that serves, it has passed its trial.
-func (t *Tree) markProven(n *node) {
-	if r := t.rollout; n.isNamed() && n.life.isServing() && !slices.Contains(r.Proven, n.parent.path) {
+func (up *updates) markProven(n *node) {
+	if r := up.rollout; n.isNamed() && n.life.isServing() && !slices.Contains(r.Proven, n.parent.path) {
 		r.Proven = append(slices.Clip(r.Proven), n.parent.path)
 	}
 }
 
 // isProvenFor reports whether n is a named instance that may get the revision of the rollout without a trial.
-func (t *Tree) isProvenFor(n *node) bool {
-	r := t.rollout
+func (up *updates) isProvenFor(n *node) bool {
+	r := up.rollout
 	if !n.isNamed() || !r.isProgressing() {
 		return false
 	}
@@ -69,42 +69,41 @@ func (t *Tree) isProvenFor(n *node) bool {
 // skipNamedTrials updates the instances of the group that are not healthy, if their revision is proven. It reports whether there
 // are any.
 func (p *schedule) skipNamedTrials(w *rolloutGroup, conditions *conditionSearch) (found bool) {
-	t := p.t
-	if len(t.named.pools) == 0 {
+	if len(p.named.pools) == 0 {
 		return false
 	}
 	for _, n := range w.updating {
-		if t.isProvenFor(n) && t.wasFailing(n) && !n.life.isServing() && !t.goesBack() && !n.isUpdateBlocked() {
+		if p.updates.isProvenFor(n) && p.trials.wasFailing(n) && !n.life.isServing() && !p.updates.goesBack() && !n.isUpdateBlocked() {
 			found = true
-			p.add(func() { t.leaveBehind(n, newMessage("names.untried")) })
+			p.add(func() { p.updater.leaveBehind(n, newMessage("names.untried")) })
 		}
 	}
-	order := t.currentUpdateOrder()
+	order := p.updates.currentUpdateOrder()
 	for _, n := range w.waiting {
 		switch {
-		case !t.isProvenFor(n) || t.fitnessOf(n) == fitnessHealthy:
-		case p.isBlocked(n), order.holdsBack(n), conditions.holdsBack(n), t.isUpdatePostponed(n), t.waitsForEarlyCopy(n):
-		case p.inStep && t.isRenewedInThisStep(n): // the next Advance updates it
+		case !p.updates.isProvenFor(n) || p.trials.fitnessOf(n) == fitnessHealthy:
+		case p.isBlocked(n), order.holdsBack(n), conditions.holdsBack(n), p.compose.isUpdatePostponed(n), p.updates.waitsForEarlyCopy(n):
+		case p.inStep && p.isRenewedInThisStep(n): // the next Advance updates it
 		default:
 			found = true
-			p.add(func() { t.updateWithoutTrial(w, n) })
+			p.add(func() { p.updater.updateWithoutTrial(w, n) })
 		}
 	}
 	return found
 }
 
-func (t *Tree) updateWithoutTrial(w *rolloutGroup, n *node) {
-	t.updateWaitingChild(n)
+func (ur *updater) updateWithoutTrial(w *rolloutGroup, n *node) {
+	ur.updateWaitingChild(n)
 	if i, isOnTrial := slices.BinarySearchFunc(w.updating, n, compareStartOrder); isOnTrial {
 		w.updating = slices.Delete(w.updating, i, i+1)
-		t.completeChildUpdate(n)
+		ur.updates.completeChildUpdate(n)
 	}
 }
 
 // listCandidates returns the waiting workers of the group that may have a turn. In each named pool, these are the instances with
 // the best fitness, and those that need no trial because they will not run.
-func (t *Tree) listCandidates(w *rolloutGroup) []*node {
-	if len(t.named.pools) == 0 {
+func (tr *trials) listCandidates(w *rolloutGroup) []*node {
+	if len(tr.named.pools) == 0 {
 		return w.waiting
 	}
 	best := make(map[*node]fitness)
@@ -116,10 +115,10 @@ func (t *Tree) listCandidates(w *rolloutGroup) []*node {
 	needsTrial := func(n *node) bool { return n.isNamed() && !n.life.isStoppedByOperator() && !n.staysFinished() }
 	for _, n := range w.waiting {
 		if needsTrial(n) && !n.isUpdateBlocked() {
-			best[n.parent] = max(best[n.parent], t.fitnessOf(n))
+			best[n.parent] = max(best[n.parent], tr.fitnessOf(n))
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(w.waiting), func(n *node) bool { return needsTrial(n) && t.fitnessOf(n) < best[n.parent] })
+	return slices.DeleteFunc(slices.Clone(w.waiting), func(n *node) bool { return needsTrial(n) && tr.fitnessOf(n) < best[n.parent] })
 }
 
 // hasProvenRevision reports whether the new instance n can start with the revision from before the rollout. It cannot if its
@@ -128,13 +127,13 @@ func (e *edit) hasProvenRevision(n *node) bool {
 	if !n.isNamed() {
 		return e.inheritedHold(n) != heldFirstStart
 	}
-	hasStarted := func(y *node) bool { return y.startedIn != e.t.epoch && y.heldStart() != heldFirstStart }
-	previous, _ := childAt(*e.t.rollout.Base, n.parent.path)
+	hasStarted := func(y *node) bool { return y.startedIn != e.epoch && y.heldStart() != heldFirstStart }
+	previous, _ := childAt(*e.updates.rollout.Base, n.parent.path)
 	return previous.IsNamedPool() && (!n.hasStartConditions() || slices.ContainsFunc(n.parent.children, hasStarted))
 }
 
 // restartsWithoutTrial reports whether n is a named instance that is broken already, so that its failure after a planned restart
 // must not keep the other instances from theirs.
-func (t *Tree) restartsWithoutTrial(n *node) bool {
-	return n.isNamed() && (!n.life.isServing() || t.isFailing(n))
+func (tr *trials) restartsWithoutTrial(n *node) bool {
+	return n.isNamed() && (!n.life.isServing() || tr.isFailing(n))
 }

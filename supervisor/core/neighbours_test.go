@@ -88,7 +88,7 @@ func TestReserved(t *testing.T) {
 	r = started(t, "shop\n  a\n  b")
 	r.must(tree.NodeLost{Node: "n1", Apart: true})
 	r.must(tree.Edit{Spec: good()})
-	if a := r.tree.byPath["shop/b"]; a != nil || !r.tree.Lent("n1") {
+	if a := r.tree.nodes.byPath["shop/b"]; a != nil || !r.tree.Lent("n1") {
 		t.Errorf("b: %v; a was lent something", a)
 	}
 	r.must(tree.Edit{Spec: tree.Spec{Name: "shop", Strategy: tree.OneForOne, RestartPolicy: good().RestartPolicy}})

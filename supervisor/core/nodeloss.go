@@ -25,74 +25,84 @@ import (
 // exclusive has no lease. If its node is disconnected before this life has stopped, it may overlap with
 // the first exclusive life.
 
+// nodeLosses handles the inputs about lost nodes, fenced lives and kept lives.
+type nodeLosses struct {
+	*basics
+	hosts        *hostIndex
+	reservations *reservations
+	compose      *composeProject
+	lives        *lives
+	supervision  *supervision
+}
+
 // onNodeLost handles the loss of a node. Every life on the node ends, with two exceptions: the lives in
 // in.Keep and, while the node's lease may still be valid, exclusive lives that may have a process. These
 // stay as they are, and children that need them to end wait. The lives of in.Tied are set aside (kept.go).
 //
 // The loss is not the children's fault, so no restart is counted. Each supervisor acts once, however
 // many of its children were on the node. A node that is only fenced loses only its exclusive lives.
-func (t *Tree) onNodeLost(in tree.NodeLost) error {
+func (nl *nodeLosses) onNodeLost(in tree.NodeLost) error {
 	keep := make(map[tree.Ref]bool, len(in.Keep))
 	for _, ref := range in.Keep {
 		keep[ref] = true
 	}
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
 	var lost, kept []*node
-	for _, n := range t.workersOnHost(in.Node) {
+	for _, n := range nl.hosts.workersOnHost(in.Node) {
 		l := n.life
 		if in.Apart && l.mayHaveProcess() {
-			t.reserveRestarts(n, in.Node, in.Restarted)
+			nl.reservations.reserveRestarts(n, in.Node, in.Restarted)
 		}
 		if in.Restarted && l.Alone > 0 { // a restarted agent counts from 0 again
 			l.Alone = 0
-			t.setLife(n, l)
+			nl.lives.setLife(n, l)
 		}
 		switch _, isTied := slices.BinarySearch(in.Tied, n.path); {
 		case in.Fenced && !(l.Exclusive && l.mayHaveProcess()):
-		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess() && !t.isGuest(n):
+		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess() && !n.isGuest(nl.at.Time):
 		case in.Leased && l.Exclusive && l.mayHaveProcess():
-			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
-		case isTied && t.mustStrand(n):
-			t.strandLife(n)
-			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept.migration"))
+			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
+		case isTied && nl.compose.mustStrand(n):
+			nl.lives.strandLife(n)
+			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept.migration"))
 		case isTied && l.isActive() && !l.Exclusive && n.job == nil:
-			t.keepLife(n)
+			nl.lives.keepLife(n)
 			kept = append(kept, n)
 		case l.Phase == tree.PhaseStopping:
-			t.finishLostStop(n, !in.Restarted || t.isGuest(n), cause, newMessage("ended-with-node"))
+			nl.lives.finishLostStop(n, !in.Restarted || n.isGuest(nl.at.Time), cause, newMessage("ended-with-node"))
 		default:
-			if t.endLostLife(n, cause) {
+			if nl.endLostLife(n, cause) {
 				lost = append(lost, n)
 			}
 		}
 	}
-	t.restartDisplaced(lost, startOptions{stay: in.Restarted, reason: "failover:" + in.Node}, cause)
+	nl.supervision.restartDisplaced(lost, startOptions{stay: in.Restarted, reason: "failover:" + in.Node}, cause)
 	for _, n := range kept {
 		if n.life.Kept != nil { // its group has not restarted
-			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
+			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
 		}
 	}
 	return nil
 }
 
 // finishLostStop ends a stopping life whose node will not confirm the stop. nodeLost is as for finishStop.
-func (t *Tree) finishLostStop(n *node, nodeLost bool, cause tree.Cause, sentence text) {
+func (ls *lives) finishLostStop(n *node, nodeLost bool, cause tree.Cause, sentence text) {
 	l := n.life
 	n.saveRestartTally(l)
-	t.finishStop(n, nodeLost)
-	t.recordDecisionOn(n, l.Node, tree.VerdictStopped, cause, sentence)
+	ls.finishStop(n, nodeLost)
+	ls.journal.recordDecisionOn(n, l.Node, tree.VerdictStopped, cause, sentence)
 }
 
 // endLostLife ends a life that was not stopping, and reports whether the caller must pass n to restartDisplaced.
-func (t *Tree) endLostLife(n *node, cause tree.Cause) (isDisplaced bool) {
+func (nl *nodeLosses) endLostLife(n *node, cause tree.Cause) (isDisplaced bool) {
 	l := n.life
 	n.saveRestartTally(l)
 	if n.effectivePause() != nil {
-		t.onLostWhilePaused(n, cause)
+		nl.supervision.onLostWhilePaused(n, cause)
 		return false
 	}
 	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
-	t.setLife(n, l)
+	nl.lives.setLife(n, l)
 	return true
 }
 
@@ -104,30 +114,30 @@ const noLeaseDelay = time.Second
 // onFenced handles an exclusive life that was killed, or never started, because its node's lease ran
 // out. This is like the loss of the node, but only for this child. The node may have a lease again by
 // now, so placement may choose it again.
-func (t *Tree) onFenced(n *node, ev tree.ChildEvent) {
+func (nl *nodeLosses) onFenced(n *node, ev tree.ChildEvent) {
 	l := n.life
 	if l.Phase == tree.PhaseStopping {
-		t.onStopConfirmed(n, ev, false)
+		nl.lives.onStopConfirmed(n, ev, false)
 		return
 	}
 	if n.effectivePause() != nil {
-		t.onLostWhilePaused(n, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
+		nl.supervision.onLostWhilePaused(n, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
 		return
 	}
 	r := startOptions{anywhere: true, reason: "failover:" + l.Node}
 	if !l.Spawned {
-		r.notBefore = t.at.Time + noLeaseDelay
+		r.notBefore = nl.at.Time + noLeaseDelay
 	}
 	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
-	t.setLife(n, l)
-	t.restartDisplaced([]*node{n}, r, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
+	nl.lives.setLife(n, l)
+	nl.supervision.restartDisplaced([]*node{n}, r, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
 }
 
 // restartDisplaced restarts children that lost their node or must leave it. Each supervisor applies its
 // strategy once. Supervisors act in start order, so an outer group may already have restarted all
 // children of a supervisor; its strategy is then not applied again.
-func (t *Tree) restartDisplaced(displaced []*node, r startOptions, cause tree.Cause) {
-	displaced = t.handleDisplacedJobs(displaced, cause)
+func (sv *supervision) restartDisplaced(displaced []*node, r startOptions, cause tree.Cause) {
+	displaced = sv.jobs.handleDisplacedJobs(displaced, cause)
 	among := make(map[*node]bool, len(displaced))
 	of := make(map[*node][]*node) // for each supervisor, its displaced children in start order
 	for _, n := range displaced {
@@ -139,9 +149,9 @@ func (t *Tree) restartDisplaced(displaced []*node, r startOptions, cause tree.Ca
 		switch {
 		case s.down != "":
 			continue // an outer group has ended s for good
-		case t.isRenewedInThisStep(members[0]): // an outer group has restarted all of s
+		case sv.isRenewedInThisStep(members[0]): // an outer group has restarted all of s
 			for _, n := range members {
-				t.startNextLife(n, t.optionsForGuest(n, r))
+				sv.lives.startNextLife(n, n.optionsForGuest(sv.at.Time, r))
 			}
 			continue
 		}
@@ -150,29 +160,23 @@ func (t *Tree) restartDisplaced(displaced []*node, r startOptions, cause tree.Ca
 		}
 		for _, y := range members {
 			if among[y] {
-				t.restartOneDisplaced(y, t.optionsForGuest(y, r), cause)
+				sv.restartOneDisplaced(y, y.optionsForGuest(sv.at.Time, r), cause)
 			} else {
-				t.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
+				sv.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
 			}
 		}
 	}
 }
 
-// isRenewedInThisStep reports whether n is a worker that the current Step has already restarted or
-// ordered to stop.
-func (t *Tree) isRenewedInThisStep(n *node) bool {
-	return n.isWorker() && (n.life.Epoch == t.epoch || n.life.Phase == tree.PhaseStopping && n.life.Next == t.epoch)
-}
-
 // restartOneDisplaced gives a new life to a child that lost its node or must leave it.
-func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
+func (sv *supervision) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	host := n.life.Node
 	if n.spec.RestartType == tree.Temporary && cause.Kind == tree.CauseNodeLost {
-		t.setIdlePhase(n, tree.PhaseFailed)
-		t.recordDecisionOn(n, host, tree.VerdictFail, cause, newMessage("lost.temporary"))
+		sv.lives.setIdlePhase(n, tree.PhaseFailed)
+		sv.journal.recordDecisionOn(n, host, tree.VerdictFail, cause, newMessage("lost.temporary"))
 		return
 	}
-	t.startNextLife(n, r)
+	sv.lives.startNextLife(n, r)
 	verdict, what := tree.VerdictMove, "uprooted.moves"
 	switch {
 	case n.home != "" && !r.stay:
@@ -189,11 +193,11 @@ func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	if waitsForVolumes && !r.stay && n.spec.Program.Mirror > 0 {
 		what = "uprooted.mirror"
 	}
-	if t.oldRulesApply() {
-		what = t.chooseOldDisplacedMessage(n, r, what)
+	if sv.oldRulesApply() {
+		what = sv.chooseOldDisplacedMessage(n, r, what)
 	}
 	if r.wasKept {
 		verdict, what = tree.VerdictRestart, "kept.ends"
 	}
-	t.recordDecisionOn(n, host, verdict, cause, newMessage(what))
+	sv.journal.recordDecisionOn(n, host, verdict, cause, newMessage(what))
 }

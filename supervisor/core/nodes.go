@@ -19,7 +19,7 @@ func countEachNodeChildren(children []tree.ChildSpec) (n int) {
 }
 
 // EachNode counts the children with each_node.
-func (t *Tree) EachNode() int { return t.eachNodeChildren }
+func (t *Tree) EachNode() int { return t.pools.eachNodeChildren }
 
 // NewTreeOn is like NewTree, for a cluster with the given nodes.
 func NewTreeOn(spec tree.Spec, members []tree.Member) (*Tree, error) {
@@ -47,27 +47,27 @@ func checkSizeOnNodes(spec *tree.Spec, nodes int) error {
 }
 
 // FollowsNodes reports whether the tree needs a Nodes input when the nodes of the cluster change.
-func (t *Tree) FollowsNodes() bool { return t.followsNodes() }
+func (t *Tree) FollowsNodes() bool { return t.pools.followsNodes() }
 
-func (t *Tree) followsNodes() bool { return t.eachNodeChildren > 0 || t.members != nil }
+func (ps *pools) followsNodes() bool { return ps.eachNodeChildren > 0 || ps.members != nil }
 
-// membersIfNeeded returns t.members if each_node is used by spec, by the current spec, or by the spec
+// membersIfNeeded returns ps.members if each_node is used by spec, by the current spec, or by the spec
 // that a revert would restore. Otherwise it returns nil.
-func (t *Tree) membersIfNeeded(spec *tree.Spec) []tree.Member {
-	if spec.EachNode() || t.eachNodeChildren > 0 || t.rollbackSpec() != nil && t.rollout.Base.EachNode() {
-		return t.members
+func (ps *pools) membersIfNeeded(spec *tree.Spec) []tree.Member {
+	if spec.EachNode() || ps.eachNodeChildren > 0 || ps.updates.rollbackSpec() != nil && ps.updates.rollout.Base.EachNode() {
+		return ps.members
 	}
 	return nil
 }
 
 // isHomeNodeAway reports whether n is an each_node instance whose node cannot run children now. Such an
 // instance waits for its node.
-func (t *Tree) isHomeNodeAway(n *node) bool {
+func (ps *pools) isHomeNodeAway(n *node) bool {
 	if n.home == "" {
 		return false
 	}
-	i, found := slices.BinarySearchFunc(t.members, n.home, func(m tree.Member, id string) int { return cmp.Compare(m.ID, id) })
-	return !found || !t.members[i].Here
+	i, found := slices.BinarySearchFunc(ps.members, n.home, func(m tree.Member, id string) int { return cmp.Compare(m.ID, id) })
+	return !found || !ps.members[i].Here
 }
 
 // sortedMembers returns the members sorted by id, as a tree stores them.
@@ -78,27 +78,27 @@ func sortedMembers(members []tree.Member) []tree.Member {
 }
 
 // onMembersChanged stores the new list of nodes. The input is stale if nothing changed that concerns the tree.
-func (t *Tree) onMembersChanged(in tree.Nodes) error {
+func (ur *updater) onMembersChanged(in tree.Nodes) error {
 	members := sortedMembers(in.Members)
-	if t.deleting || !t.followsNodes() || equalJSON(t.members, members) {
+	if ur.nodes.deleting || !ur.pools.followsNodes() || equalJSON(ur.pools.members, members) {
 		return tree.ErrStale
 	}
-	if err := checkSizeOnNodes(&t.spec, len(members)); err != nil {
+	if err := checkSizeOnNodes(&ur.nodes.spec, len(members)); err != nil {
 		return refusalError("spec", message.Of(err))
 	}
-	sh := t.shapeForSpec(&t.spec)
+	sh := ur.pools.shapeForSpec(&ur.nodes.spec)
 	sh.Members = members
-	t.rebuildNodes(t.spec, sh, tree.Cause{Kind: tree.CauseNodes, Detail: string(newMessage("nodes-changed"))}, nil).startAddedAndChanged(false)
-	t.continueWithNewInstances()
-	t.updateAwayFlags()
+	ur.editor.rebuildNodes(ur.nodes.spec, sh, tree.Cause{Kind: tree.CauseNodes, Detail: string(newMessage("nodes-changed"))}, nil).startAddedAndChanged(false)
+	ur.continueWithNewInstances()
+	ur.lives.updateAwayFlags()
 	return nil
 }
 
 // updateAwayFlags updates life.Away for the each_node instances that wait for their node.
-func (t *Tree) updateAwayFlags() {
-	t.root.walk(func(n *node) {
-		if n.home != "" && n.life.Phase == tree.PhasePending && n.life.Away != t.isHomeNodeAway(n) {
-			t.setLife(n, n.life)
+func (ls *lives) updateAwayFlags() {
+	ls.nodes.root.walk(func(n *node) {
+		if n.home != "" && n.life.Phase == tree.PhasePending && n.life.Away != ls.pools.isHomeNodeAway(n) {
+			ls.setLife(n, n.life)
 		}
 	})
 }

@@ -18,13 +18,13 @@ import (
 func (r *rig) obey(nodes []string) (bool, string) {
 	r.Helper()
 	for _, req := range r.tree.Unplaced() {
-		if node := r.choose(req, nodes); node != "" && r.tree.byPath[req.Path].life.Kept == nil {
+		if node := r.choose(req, nodes); node != "" && r.tree.nodes.byPath[req.Path].life.Kept == nil {
 			r.must(tree.Assign{Path: req.Path, Epoch: req.Epoch, Node: node})
 			return true, ""
 		}
 	}
 	var wake time.Duration
-	for _, node := range slices.Sorted(maps.Keys(r.tree.onNode)) {
+	for _, node := range slices.Sorted(maps.Keys(r.tree.hosts.onNode)) {
 		if r.lost[node] {
 			continue
 		}
@@ -63,7 +63,7 @@ func (r *rig) obey(nodes []string) (bool, string) {
 
 // alone is how often the child's node says that it restarted the present life while disconnected.
 func (r *rig) alone(path string) int {
-	if n := r.tree.nodeWithLife(path); n != nil {
+	if n := r.tree.nodes.nodeWithLife(path); n != nil {
 		return n.life.Alone
 	}
 	return 0

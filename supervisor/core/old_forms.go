@@ -30,31 +30,31 @@ func (c *composeState) indexOfOldForm(id string) int {
 }
 
 // hasOldForm reports whether n is a service that keeps its old form, or an instance of such a service.
-func (t *Tree) hasOldForm(n *node) bool {
+func (cp *composeProject) hasOldForm(n *node) bool {
 	child := n.childInSpec()
-	return child.parent == t.root && t.compose.indexOfOldForm(child.spec.ID) >= 0
+	return child.parent == cp.nodes.root && cp.indexOfOldForm(child.spec.ID) >= 0
 }
 
 // chooseOldForms sets compose.OldForms for a new spec. Call it after the rollout has been replaced.
-func (t *Tree) chooseOldForms(spec tree.Spec) {
+func (ur *updater) chooseOldForms(spec tree.Spec) {
 	var forms []tree.ChildSpec
-	if t.hasDeployRules() && t.deploysRevision() && spec.Update != nil {
+	if ur.compose.hasDeployRules() && ur.updates.deploysRevision() && spec.Update != nil {
 		for _, next := range spec.Children {
-			if old, mustStay := t.describeOldForm(&next); mustStay {
+			if old, mustStay := ur.describeOldForm(&next); mustStay {
 				forms = append(forms, old)
 			}
 		}
 	}
-	t.compose.OldForms = forms
+	ur.compose.OldForms = forms
 }
 
 // describeOldForm returns the spec of a service as it runs now, if next gives it another form and may have to wait.
-func (t *Tree) describeOldForm(next *tree.ChildSpec) (old tree.ChildSpec, mustStay bool) {
-	n := t.byPath[t.root.path+"/"+next.ID]
+func (ur *updater) describeOldForm(next *tree.ChildSpec) (old tree.ChildSpec, mustStay bool) {
+	n := ur.nodes.byPath[ur.nodes.root.path+"/"+next.ID]
 	if n == nil || n.parent == nil || len(next.StartsAfter) == 0 || n.spec.Many() == next.Many() {
 		return old, false
 	}
-	for _, y := range slices.Backward(t.brokenFirst(n.workersInSubtree())) {
+	for _, y := range slices.Backward(ur.trials.brokenFirst(n.workersInSubtree())) {
 		if y.childInSpec() != n || y.job != nil || !y.shouldServe() || y.hasHeldStart() {
 			continue
 		}
@@ -64,7 +64,7 @@ func (t *Tree) describeOldForm(next *tree.ChildSpec) (old tree.ChildSpec, mustSt
 			old.EachNode, old.Update = n.spec.EachNode, n.spec.Supervisor.Update
 		}
 		if !n.isWorker() && !old.EachNode {
-			old.Replicas = max(1, len(n.children)-t.extras[n.path])
+			old.Replicas = max(1, len(n.children)-ur.extras.counts[n.path])
 		}
 		return old, true
 	}
@@ -72,11 +72,11 @@ func (t *Tree) describeOldForm(next *tree.ChildSpec) (old tree.ChildSpec, mustSt
 }
 
 // specAfterUpdate returns the spec that the worker n waits for, or nil. That of an old form is not in n.nextSpec.
-func (t *Tree) specAfterUpdate(n *node) *tree.ChildSpec {
-	if n.nextSpec == nil || !t.hasOldForm(n) {
+func (ps *pools) specAfterUpdate(n *node) *tree.ChildSpec {
+	if n.nextSpec == nil || !ps.compose.hasOldForm(n) {
 		return n.nextSpec
 	}
-	next, _ := childAt(t.currentShape().Outline(t.spec), n.pathInSpec())
+	next, _ := childAt(ps.currentShape().Outline(ps.nodes.spec), n.pathInSpec())
 	if next.Many() {
 		return &next.Children[0]
 	}
@@ -84,9 +84,9 @@ func (t *Tree) specAfterUpdate(n *node) *tree.ChildSpec {
 }
 
 // instanceNameAfterUpdate is like instanceName, for the first worker that will run specAfterUpdate in place of n.
-func (t *Tree) instanceNameAfterUpdate(n *node) string {
+func (cp *composeProject) instanceNameAfterUpdate(n *node) string {
 	switch {
-	case !t.hasOldForm(n):
+	case !cp.hasOldForm(n):
 		return n.instanceName()
 	case n.instanceName() == "":
 		return "1"
@@ -96,33 +96,32 @@ func (t *Tree) instanceNameAfterUpdate(n *node) string {
 
 // changeForms gives a service its new form if nothing holds back the update of its workers.
 func (p *schedule) changeForms() {
-	t := p.t
 	mustWait := func(n *node) bool {
-		return t.isHeldBySibling(n) || t.isProtected(n) || p.isBlocked(n) || p.inStep && t.isRenewedInThisStep(n)
+		return p.waits.isHeldBySibling(n) || p.compose.isProtected(n) || p.isBlocked(n) || p.inStep && p.isRenewedInThisStep(n)
 	}
-	for _, old := range t.compose.OldForms {
-		workers := t.byPath[t.root.path+"/"+old.ID].workersInSubtree()
-		if t.rollout.isProgressing() && !slices.ContainsFunc(workers, mustWait) {
-			p.add(func() { t.replaceOldForm(old.ID) })
+	for _, old := range p.compose.OldForms {
+		workers := p.nodes.byPath[p.nodes.root.path+"/"+old.ID].workersInSubtree()
+		if p.updates.rollout.isProgressing() && !slices.ContainsFunc(workers, mustWait) {
+			p.add(func() { p.updater.replaceOldForm(old.ID) })
 		}
 	}
 }
 
-func (t *Tree) replaceOldForm(id string) {
-	t.forgetOldForm(id)
-	cause := updateCause(t.rollout.By)
-	e := t.rebuildNodes(t.spec, t.shapeForSpec(&t.spec), cause, nil)
+func (ur *updater) replaceOldForm(id string) {
+	ur.compose.forgetOldForm(id)
+	cause := updateCause(ur.updates.rollout.By)
+	e := ur.editor.rebuildNodes(ur.nodes.spec, ur.pools.shapeForSpec(&ur.nodes.spec), cause, nil)
 	e.keepsSpec = true
 	e.startAddedAndChanged(false)
 	for _, n := range e.added {
-		if n.shouldServe() && !t.isHeldBySibling(n) { // it has its turn now, so it waits for no sibling
-			t.setHeldStart(n, "")
+		if n.shouldServe() && !ur.waits.isHeldBySibling(n) { // it has its turn now, so it waits for no sibling
+			ur.startOrder.setHeldStart(n, "")
 		}
 	}
-	t.recountRollout()
+	ur.updates.recountRollout()
 }
 
-func (t *Tree) forgetOldForm(id string) {
-	i := t.compose.indexOfOldForm(id)
-	t.compose.OldForms = slices.Concat(t.compose.OldForms[:i], t.compose.OldForms[i+1:])
+func (cp *composeProject) forgetOldForm(id string) {
+	i := cp.indexOfOldForm(id)
+	cp.OldForms = slices.Concat(cp.OldForms[:i], cp.OldForms[i+1:])
 }

@@ -142,14 +142,14 @@ func TestExtraInstanceNeedsNoNodeDuringAMigration(t *testing.T) {
 		p.edit(formText(3, "replicas=1"))
 		p.play("settle now", "lose n1 tied=(t/db,t/migrate,t/web/1)", "at 30s")
 		_, _ = p.step(tree.Advance{}) // it is stale if the extra instance may wait
-		p.expect(want, p.tree.extras["t/web"])
+		p.expect(want, p.tree.extras.counts["t/web"])
 	}
 }
 
 func TestServiceThatHasNeverStartedKeepsNoOldForm(t *testing.T) {
 	p := newPlayerAt(t, 6, formText(1, "replicas=1"), "compose", "boot")
 	p.edit(formText(2, "volume"))
-	p.expect("true", p.tree.byPath["t/web"].isWorker())
+	p.expect("true", p.tree.nodes.byPath["t/web"].isWorker())
 }
 
 func TestNewFormWaitsForNoSiblingOnceItHasItsTurn(t *testing.T) {
@@ -187,7 +187,7 @@ func TestChangeOfFormLeavesOtherUpdatesInTheRollout(t *testing.T) {
 func TestOldFormWithANewInstanceGivesWayInTheNextStep(t *testing.T) {
 	p := newChangeOfForm(t, 6, "each_node", formText(2, "volume"))
 	p.play("exit t/migrate", "nodes are=(n1,n2,n3,n9)")
-	p.expect("false", p.tree.byPath["t/web"].isWorker())
+	p.expect("false", p.tree.nodes.byPath["t/web"].isWorker())
 	p.play("advance")
-	p.expect("true", p.tree.byPath["t/web"].isWorker())
+	p.expect("true", p.tree.nodes.byPath["t/web"].isWorker())
 }

@@ -54,44 +54,46 @@ const (
 )
 
 // oldRulesApply reports whether the tree is below the newest level.
-func (t *Tree) oldRulesApply() bool { return t.level < release.Level }
+func (env *stepEnv) oldRulesApply() bool { return env.level < release.Level }
 
 // oldRulesStoreSentences is false for a supervisor of goroutines, because most of its decisions are never read.
-func (t *Tree) oldRulesStoreSentences() bool  { return t.level < messagesLevel && t.host == "" }
-func (t *Tree) oldRulesLackFolding() bool     { return t.level < messagesLevel }
-func (t *Tree) oldRulesLackRevisions() bool   { return t.level < messagesLevel }
-func (t *Tree) oldRulesLackFormChanges() bool { return t.level < messagesLevel }
+func (env *stepEnv) oldRulesStoreSentences() bool  { return env.level < messagesLevel && env.host == "" }
+func (env *stepEnv) oldRulesLackFolding() bool     { return env.level < messagesLevel }
+func (env *stepEnv) oldRulesLackRevisions() bool   { return env.level < messagesLevel }
+func (env *stepEnv) oldRulesLackFormChanges() bool { return env.level < messagesLevel }
 
-func (t *Tree) oldRulesLackTurns() bool         { return t.level < admissionLevel }
-func (t *Tree) oldRulesLackOrigins() bool       { return t.level < admissionLevel }
-func (t *Tree) oldRulesLackJobTotals() bool     { return t.level < admissionLevel }
-func (t *Tree) oldRulesKeepPhaseTime() bool     { return t.level < admissionLevel }
-func (t *Tree) oldRulesRestartForLogAge() bool  { return t.level < admissionLevel }
-func (t *Tree) oldRulesCountEveryFailure() bool { return t.level < admissionLevel }
+func (env *stepEnv) oldRulesLackTurns() bool         { return env.level < admissionLevel }
+func (env *stepEnv) oldRulesLackOrigins() bool       { return env.level < admissionLevel }
+func (env *stepEnv) oldRulesLackJobTotals() bool     { return env.level < admissionLevel }
+func (env *stepEnv) oldRulesKeepPhaseTime() bool     { return env.level < admissionLevel }
+func (env *stepEnv) oldRulesRestartForLogAge() bool  { return env.level < admissionLevel }
+func (env *stepEnv) oldRulesCountEveryFailure() bool { return env.level < admissionLevel }
 
-func (t *Tree) oldRulesLackTakeovers() bool { return t.level < takeoverLevel }
+func (env *stepEnv) oldRulesLackTakeovers() bool { return env.level < takeoverLevel }
 
-func (t *Tree) oldRulesLackEarlyCopies() bool       { return t.level < conversionLevel }
-func (t *Tree) oldRulesLackSkips() bool             { return t.level < finishedLevel }
-func (t *Tree) oldRulesLackUpdateOrder() bool       { return t.level < finishedLevel }
-func (t *Tree) oldRulesIgnorePredecessors() bool    { return t.level < finishedLevel }
-func (t *Tree) oldRulesSeeNewCodeInAnyChange() bool { return t.level < finishedLevel }
+func (env *stepEnv) oldRulesLackEarlyCopies() bool       { return env.level < conversionLevel }
+func (env *stepEnv) oldRulesLackSkips() bool             { return env.level < finishedLevel }
+func (env *stepEnv) oldRulesLackUpdateOrder() bool       { return env.level < finishedLevel }
+func (env *stepEnv) oldRulesIgnorePredecessors() bool    { return env.level < finishedLevel }
+func (env *stepEnv) oldRulesSeeNewCodeInAnyChange() bool { return env.level < finishedLevel }
 
-func (t *Tree) oldRulesLackExpiry() bool { return t.level < expiryLevel }
+func (env *stepEnv) oldRulesLackExpiry() bool { return env.level < expiryLevel }
 
-func (t *Tree) oldRulesLackDeployRules() bool { return t.level < deployLevel }
+func (env *stepEnv) oldRulesLackDeployRules() bool { return env.level < deployLevel }
 
 // oldRulesLeaveUnprotected reports whether no migration protects n, even if n's life is kept on a lost node.
-func (t *Tree) oldRulesLeaveUnprotected(n *node) bool {
-	return t.level < deployLevel && !n.life.isAtWork()
+func (env *stepEnv) oldRulesLeaveUnprotected(n *node) bool {
+	return env.level < deployLevel && !n.life.isAtWork()
 }
 
-func (t *Tree) oldRulesLackDepartures() bool   { return t.level < departureLevel }
-func (t *Tree) oldRulesLackStopOrder() bool    { return t.level < dependencyLevel }
-func (t *Tree) oldRulesLackExtraRetries() bool { return t.level < servedLevel }
+func (env *stepEnv) oldRulesLackDepartures() bool   { return env.level < departureLevel }
+func (env *stepEnv) oldRulesLackStopOrder() bool    { return env.level < dependencyLevel }
+func (env *stepEnv) oldRulesLackExtraRetries() bool { return env.level < servedLevel }
 
-func (t *Tree) oldRulesLackFailing() bool      { return t.level < failingLevel }
-func (t *Tree) oldRulesStartForRetryMax() bool { return t.level < retryMaxLevel }
+func (env *stepEnv) oldRulesLackFailing() bool      { return env.level < failingLevel }
+func (env *stepEnv) oldRulesStartForRetryMax() bool { return env.level < retryMaxLevel }
 
 // oldRulesBeganRollout is true at any level until such a rollout has ended or is replaced.
-func (t *Tree) oldRulesBeganRollout() bool { return t.rollout.isActive() && !t.rollout.ListsFailing }
+func (up *updates) oldRulesBeganRollout() bool {
+	return up.rollout.isActive() && !up.rollout.ListsFailing
+}

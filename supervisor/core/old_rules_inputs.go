@@ -28,14 +28,14 @@ func (t *Tree) dispatchByOldRules(in tree.Input) error {
 }
 
 // dropUnknownEventFields removes from an event what the tree's level ignores.
-func (t *Tree) dropUnknownEventFields(ev *tree.ChildEvent) {
-	if t.level < messagesLevel {
+func (env *stepEnv) dropUnknownEventFields(ev *tree.ChildEvent) {
+	if env.level < messagesLevel {
 		ev.Silent, ev.NewPID, ev.Background = false, false, false
 	}
-	if t.level < admissionLevel {
+	if env.level < admissionLevel {
 		ev.NotReady = ""
 	}
-	if t.level < unhealthyLevel && reportsUnhealthy(ev) {
+	if env.level < unhealthyLevel && reportsUnhealthy(ev) {
 		ev.Reason = "" // it then counts as a failed readiness check
 	}
 }
@@ -45,52 +45,52 @@ func (t *Tree) restartByOldRules(in tree.Restart) error {
 		in.AtOnce = true
 	}
 	if t.level < deployLevel {
-		if _, err := t.findInSpec(in.Path); err != nil { // even for a removed migration that still runs
+		if _, err := t.nodes.findInSpec(in.Path); err != nil { // even for a removed migration that still runs
 			return err
 		}
 	}
-	return t.onRestart(in)
+	return t.operator.onRestart(in)
 }
 
 // scaleByOldRules scales only pools below admissionLevel, and no single worker below takeoverLevel.
 func (t *Tree) scaleByOldRules(in tree.Scale) error {
-	switch n, err := t.findInSpec(in.Path); {
-	case err != nil, t.deleting, n.spec != nil && n.spec.Pool != nil:
+	switch n, err := t.nodes.findInSpec(in.Path); {
+	case err != nil, t.nodes.deleting, n.spec != nil && n.spec.Pool != nil:
 	case t.level < admissionLevel:
 		return refusalError("scale.no-pool", text(n.path))
 	case t.level < takeoverLevel && n.isWorker():
 		return refusalError("scale.no-set", text(n.path))
 	}
-	return t.onScale(in)
+	return t.updater.onScale(in)
 }
 
 func (t *Tree) controlRolloutByOldRules(in tree.Rollout) error {
-	if t.level < messagesLevel && !t.rollout.isActive() {
+	if t.level < messagesLevel && !t.updates.rollout.isActive() {
 		in.Verb = tree.RolloutPause // all verbs get the same refusal
 	}
-	err := t.onRolloutCommand(in)
-	if t.level < admissionLevel && t.rollout != nil {
-		t.rollout.Paused = ""
+	err := t.updater.onRolloutCommand(in)
+	if t.level < admissionLevel && t.updates.rollout != nil {
+		t.updates.rollout.Paused = ""
 	}
 	return err
 }
 
 // retryByOldRules does not mark a retry as early below dependencyLevel, so its failure doubles the delay.
 func (t *Tree) retryByOldRules(in tree.Retry) error {
-	err := t.onRetry(in)
-	if n := t.byPath[in.Path]; err == nil && t.level < dependencyLevel && n.latestRetry().isEarly() {
+	err := t.supervision.onRetry(in)
+	if n := t.nodes.byPath[in.Path]; err == nil && t.level < dependencyLevel && n.latestRetry().isEarly() {
 		unmarked := *n.latestRetry()
 		unmarked.Planned = 0
-		t.setRetry(n, &unmarked)
+		t.retries.setRetry(n, &unmarked)
 	}
 	return err
 }
 
 // tickJobByOldRules forgets a skipped due time below admissionLevel, so no run makes up for it.
 func (t *Tree) tickJobByOldRules(in tree.JobTick) error {
-	err := t.onJobTick(in)
+	err := t.jobs.onJobTick(in)
 	if err == nil && t.level < admissionLevel {
-		attempt := &t.byPath[in.Path].job.Attempt
+		attempt := &t.nodes.byPath[in.Path].job.Attempt
 		attempt.SkippedDue, attempt.SkippedAt = 0, 0
 	}
 	return err

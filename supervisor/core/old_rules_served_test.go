@@ -59,9 +59,9 @@ func TestServiceThatHasServedGetsItsRollback(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newProjectWith(t, 7, "web; side")
 			p.playHistory(steps)
-			p.expect("reverting", p.tree.rollout.Phase)
+			p.expect("reverting", p.tree.updates.rollout.Phase)
 			p.playHistory("settle now")
-			p.expect("[v1] running", p.tree.byPath["t/web"].spec.Program.Argv, p.tree.byPath["t/web"].life.Phase)
+			p.expect("[v1] running", p.tree.nodes.byPath["t/web"].spec.Program.Argv, p.tree.nodes.byPath["t/web"].life.Phase)
 		})
 	}
 }
@@ -70,7 +70,7 @@ func TestServiceGetsItsRollbackOnceTheMigrationHasSucceeded(t *testing.T) {
 	const others = "; m transient; side starts_after=m:finished"
 	p := newProjectWith(t, 7, "web"+others)
 	p.playHistory("exit t/m, settle now, loop side, apply web run=2" + others + ", settle now, crash t/web")
-	p.expect("unfinished reverting", p.tree.compose.FirstDeploy, p.tree.rollout.Phase)
+	p.expect("unfinished reverting", p.tree.compose.FirstDeploy, p.tree.updates.rollout.Phase)
 }
 
 // The list is stored, so it must not grow with each file that replaces an update.
@@ -83,14 +83,14 @@ func TestServiceThatHasServedIsListedOnce(t *testing.T) {
 func TestLevel6DoesNotRollBackForAServiceThatHasServed(t *testing.T) {
 	p := newProjectWith(t, 6, "web; side")
 	p.playHistory("loop side, apply web run=2; side, settle now, crash t/web")
-	p.expect("halted []", p.tree.rollout.Phase, p.tree.rollout.Served)
+	p.expect("halted []", p.tree.updates.rollout.Phase, p.tree.updates.rollout.Served)
 }
 
 func TestCorrectionThatBeganAtLevel6GetsARollbackWithTheNextFile(t *testing.T) {
 	p := newProjectWith(t, 6, "web; side")
 	p.playHistory("loop side, apply web; side run=2, settle now, crash t/side, level 7")
 	p.playHistory("apply web run=2; side run=2, settle now, crash t/web")
-	p.expect("reverting", p.tree.rollout.Phase)
+	p.expect("reverting", p.tree.updates.rollout.Phase)
 }
 
 // An apply sets the secrets first, so their restarts are under way when its file arrives.
@@ -102,7 +102,7 @@ func TestNewSecretDoesNotHideThatAServiceHasServed(t *testing.T) {
 	} {
 		p := newPlayerAt(t, 7, servedPolicy+"\n  web secret=t/key\n  side", "compose", "secrets t/key=1", "start", "settle now")
 		p.playHistory("loop side, " + steps)
-		p.expect(want, p.tree.rollout.Phase)
+		p.expect(want, p.tree.updates.rollout.Phase)
 	}
 }
 
@@ -176,7 +176,7 @@ func TestNewFileTriesAnExtraInstanceAgain(t *testing.T) {
 		p := newPlayerAt(t, level, spec, "boot nodes=(n1)")
 		p.edit(spec + " run=2")
 		p.play("at 1m", "advance", "settle now", "crash t/web/1", "settle now")
-		p.expect("halted", p.tree.rollout.Phase)
+		p.expect("halted", p.tree.updates.rollout.Phase)
 		p.edit(spec + " run=3")
 		p.playHistory("settle now, wait 10s")
 		extra, _ := p.tree.Child("t/web/3")
@@ -191,7 +191,7 @@ func TestOnlyAutoRevertRollsBackForAServiceThatHasServed(t *testing.T) {
 		p.playHistory("loop side")
 		p.edit(halting)
 		p.playHistory("settle now, " + crashes)
-		p.expect("halted", p.tree.rollout.Phase)
+		p.expect("halted", p.tree.updates.rollout.Phase)
 	}
 }
 
@@ -218,7 +218,7 @@ func TestPropertiesOfCorrections(t *testing.T) {
 			}
 			crashSide()
 			w.refresh()
-			outlasted.CountIf(slices.ContainsFunc(w.tree.root.workersInSubtree(), func(n *node) bool {
+			outlasted.CountIf(slices.ContainsFunc(w.tree.nodes.root.workersInSubtree(), func(n *node) bool {
 				return n.watch != nil && n.watch.OutlastsHalt
 			}))
 			if rapid.Bool().Draw(rt, "deploys") {
@@ -229,8 +229,8 @@ func TestPropertiesOfCorrections(t *testing.T) {
 		}
 		w.mustTry(tree.Start{Path: "t", By: "ann"})
 		w.checkNothingPlanned()
-		if at, isDue := w.tree.nextRolloutCheck(); isDue {
-			rt.Fatalf("the rollout still waits until %v: %+v", at, w.tree.rollout)
+		if at, isDue := w.tree.updater.nextRolloutCheck(); isDue {
+			rt.Fatalf("the rollout still waits until %v: %+v", at, w.tree.updates.rollout)
 		}
 	}, outlasted)
 }
@@ -245,8 +245,8 @@ func TestRollbackDoesNotWaitForAServiceThatHasNotServed(t *testing.T) {
 		r, _ := p.tree.Rollout()
 		p.expect(stage+" reverting [t/web]", p.tree.compose.FirstDeploy, r.Phase, r.Trying)
 		p.playHistory("loop side")
-		p.expect("reverted [v1]", p.tree.rollout.Phase, p.tree.byPath["t/side"].spec.Program.Argv)
+		p.expect("reverted [v1]", p.tree.updates.rollout.Phase, p.tree.nodes.byPath["t/side"].spec.Program.Argv)
 		p.playHistory("apply web run=3; side, settle now, loop side")
-		p.expect("<nil> [3]", p.tree.rollout, p.tree.byPath["t/web"].spec.Program.Argv)
+		p.expect("<nil> [3]", p.tree.updates.rollout, p.tree.nodes.byPath["t/web"].spec.Program.Argv)
 	}
 }

@@ -9,18 +9,18 @@ import (
 
 // renderInFirstWording turns the messages in d into the sentences that level 0 stores. At that level, n's
 // life also has a copy of the sentence.
-func (t *Tree) renderInFirstWording(n *node, d *tree.Decision) {
+func (jn *journal) renderInFirstWording(n *node, d *tree.Decision) {
 	worded := *d // Word makes its receiver escape to the heap; the copy spares other levels that cost
-	t.buf = worded.Word(message.First, t.buf)
+	jn.buf = worded.Word(message.First, jn.buf)
 	*d, n.life.Reason = worded, worded.Sentence
 }
 
 // chooseOldDisplacedMessage returns the id of the message that the tree's level has where restartOneDisplaced has chosen id.
-func (t *Tree) chooseOldDisplacedMessage(n *node, r startOptions, id string) string {
-	if t.level < standbyMessageLevel && id == "uprooted.mirror" {
+func (env *stepEnv) chooseOldDisplacedMessage(n *node, r startOptions, id string) string {
+	if env.level < standbyMessageLevel && id == "uprooted.mirror" {
 		id = "uprooted.waits"
 	}
-	if t.level >= admissionLevel || id != "uprooted.waits" || n.home != "" {
+	if env.level >= admissionLevel || id != "uprooted.waits" || n.home != "" {
 		return id
 	}
 	if r.anywhere {

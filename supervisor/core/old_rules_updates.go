@@ -10,25 +10,25 @@ import (
 // Parallel workers at a time in start order, whether they serve or not, and a drain moves all workers at once.
 
 // oldRulesHaveUpdateDue reports whether updateInStartOrder has something to do.
-func (t *Tree) oldRulesHaveUpdateDue(w *rolloutGroup) bool {
-	return t.level < admissionLevel && t.nextToUpdate(w) >= 0
+func (ur *updater) oldRulesHaveUpdateDue(w *rolloutGroup) bool {
+	return ur.level < admissionLevel && ur.nextToUpdate(w) >= 0
 }
 
 // updateInStartOrder begins the updates of a group for which there is room.
-func (t *Tree) updateInStartOrder(w *rolloutGroup) {
-	for i := t.nextToUpdate(w); i >= 0; i = t.nextToUpdate(w) {
-		t.updateChild(w, i)
+func (ur *updater) updateInStartOrder(w *rolloutGroup) {
+	for i := ur.nextToUpdate(w); i >= 0; i = ur.nextToUpdate(w) {
+		ur.updateChild(w, i)
 	}
 }
 
 // nextToUpdate returns the index in w.waiting of the child to update next. It returns -1 if Parallel
 // children are being updated, or if no child can be updated now. While no child of the tree may start,
 // it chooses no running child.
-func (t *Tree) nextToUpdate(w *rolloutGroup) int {
+func (ur *updater) nextToUpdate(w *rolloutGroup) int {
 	if w.countOnTrial() >= w.policy.Parallel {
 		return -1
 	}
-	return slices.IndexFunc(w.waiting, func(n *node) bool { return !n.isUpdateBlocked() && !(t.startsBlocked && n.life.isActive()) })
+	return slices.IndexFunc(w.waiting, func(n *node) bool { return !n.isUpdateBlocked() && !(ur.otherTrees.startsBlocked && n.life.isActive()) })
 }
 
 // forgetProgress makes a new rollout begin from the start, even if it replaces a halted rollout.
@@ -40,14 +40,14 @@ func (r *rollout) forgetProgress() {
 }
 
 // moveAllAtOnce takes the place of planMoves.
-func (t *Tree) moveAllAtOnce(workers []*node, cause tree.Cause) {
-	t.restartDisplaced(workers, startOptions{reason: string(cause.Kind)}, cause)
+func (sv *supervision) moveAllAtOnce(workers []*node, cause tree.Cause) {
+	sv.restartDisplaced(workers, startOptions{reason: string(cause.Kind)}, cause)
 }
 
 // sameProgramByOldRules is sameProgram below admissionLevel. Level 1 lets only the stop signal and the grace period differ,
 // and level 0 nothing.
-func (t *Tree) sameProgramByOldRules(before, after *tree.Program) bool {
-	if t.level < messagesLevel {
+func (env *stepEnv) sameProgramByOldRules(before, after *tree.Program) bool {
+	if env.level < messagesLevel {
 		return equalJSON(before, after)
 	}
 	rest := *after
@@ -67,12 +67,12 @@ func (n *node) refuseAnyNewForm(c *tree.ChildSpec) error {
 }
 
 // dropUnknownVersionFields removes from the revision that was just saved what the tree's level does not store.
-func (t *Tree) dropUnknownVersionFields() {
-	saved := &t.versions[len(t.versions)-1]
-	if t.level < admissionLevel {
+func (rv *revisions) dropUnknownVersionFields() {
+	saved := &rv.versions[len(rv.versions)-1]
+	if rv.level < admissionLevel {
 		saved.Unfinished = false
 	}
-	if t.level < finishedLevel {
+	if rv.level < finishedLevel {
 		saved.Finished = nil
 	}
 }

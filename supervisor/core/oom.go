@@ -16,11 +16,11 @@ const minOOMDelay = time.Second
 
 // restartAfterMachineOOM restarts or moves n, whose machine was out of memory. Such restarts are not in
 // n's window, so the back-off and move_after use the count from n's history instead.
-func (t *Tree) restartAfterMachineOOM(n *node, cause tree.Cause, elsewhere bool) {
+func (sv *supervision) restartAfterMachineOOM(n *node, cause tree.Cause, elsewhere bool) {
 	policy := n.parent.policy
 	earlier, here := 0, 0
-	for _, d := range t.appendHistory(n, nil) {
-		if d.Cause.Kind != tree.CauseOOM || d.Time+d.Delay < t.at.Time-policy.MaxSeconds {
+	for _, d := range sv.journal.appendHistory(n, nil) {
+		if d.Cause.Kind != tree.CauseOOM || d.Time+d.Delay < sv.at.Time-policy.MaxSeconds {
 			continue
 		}
 		earlier += d.Times()
@@ -29,7 +29,7 @@ func (t *Tree) restartAfterMachineOOM(n *node, cause tree.Cause, elsewhere bool)
 		}
 	}
 	elsewhere = elsewhere || n.spec.MoveAfter > 0 && here+1 >= n.spec.MoveAfter
-	t.restartAfterDelay(n, cause, t.pruneWindow(n), max(policy.Backoff.Duration(earlier), minOOMDelay), elsewhere, newMessage("oom.uncharged"))
+	sv.restartAfterDelay(n, cause, sv.reservations.pruneWindow(n), max(policy.Backoff.Duration(earlier), minOOMDelay), elsewhere, newMessage("oom.uncharged"))
 }
 
 // startReason returns SELFWARE_START_REASON for the next life of n. Only a child with limits or an exit

@@ -7,84 +7,59 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// findInSpec returns the node at a path that an operator named. It refuses a child that is leaving the
-// tree.
-func (t *Tree) findInSpec(path string) (*node, error) {
-	n, err := t.findNode(path)
-	if err == nil && (n.retired || n.parent == nil && n != t.root) {
-		return nil, refusalError("leaving", text(path))
-	}
-	return n, err
-}
-
-// findBelowRunningSupervisors is like findInSpec, but also refuses if a supervisor above the child is
-// down, or if the tree is being deleted.
-func (t *Tree) findBelowRunningSupervisors(path string) (*node, error) {
-	n, err := t.findInSpec(path)
-	if err != nil {
-		return nil, err
-	}
-	if t.deleting {
-		return nil, refusalError("deleting", text(t.spec.Name))
-	}
-	for s := n.parent; s != nil; s = s.parent {
-		if s.down != "" {
-			return nil, refusalError("supervisor-down", text(s.path), text(s.down))
-		}
-	}
-	return n, nil
-}
-
-// findStartable is like findBelowRunningSupervisors, but also refuses a paused child.
-func (t *Tree) findStartable(path string) (*node, error) {
-	n, err := t.findBelowRunningSupervisors(path)
-	if err == nil {
-		err = n.refuseIfPaused()
-	}
-	return n, err
+// operator handles the commands that start, stop, restart, move, reset and delete children.
+type operator struct {
+	*basics
+	retries     *retries
+	extras      *extraInstances
+	compose     *composeProject
+	lives       *lives
+	jobs        *jobs
+	supervision *supervision
+	turns       *turns
 }
 
 // onStart starts the children at and below a path that do not run. A supervisor that had failed or was
 // stopped starts as new, with empty restart windows. In a supervisor that runs, the stopped and failed
 // children start.
-func (t *Tree) onStart(in tree.Start) error {
-	n, err := t.findStartable(in.Path)
+func (op *operator) onStart(in tree.Start) error {
+	n, err := op.nodes.findStartable(in.Path)
 	if err != nil {
 		return err
 	}
 	cause := startCause(in.By)
 	switch {
-	case cause.Kind == tree.CauseRetry && (n.parent != nil || !t.failed):
+	case cause.Kind == tree.CauseRetry && (n.parent != nil || !op.nodes.failed):
 		return tree.ErrStale // somebody has started or stopped the tree since
 	case n.isWorker():
-		t.startWorker(n, cause)
+		op.supervision.startWorker(n, cause)
 		return nil
 	case n.parent == nil:
-		t.failed = false
+		op.nodes.failed = false
 	}
-	t.startSubtree(n, false, cause)
+	op.supervision.startSubtree(n, false, cause)
 	return nil
 }
 
 // startSubtree starts the children at and below n that do not run. asNew says that a supervisor above
 // starts as new. A retry (retry_after) does not start children that an operator stopped.
-func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
+func (sv *supervision) startSubtree(n *node, asNew bool, cause tree.Cause) {
 	if n.retired || cause.Kind == tree.CauseRetry && (n.down == tree.PhaseStopped || n.isWorker() && n.life.isStoppedByOperator()) {
-		t.joinStopsToBatch(n)
+		sv.lives.joinStopsToBatch(n)
 		return
 	}
 	if n.isWorker() {
 		if asNew {
 			n.clearRestartWindows()
-			t.setRetry(n, nil)
-			t.invalidateDigest(n)
+			sv.retries.setRetry(n, nil)
+			sv.changes.invalidateDigest(n)
 		}
 		phase := n.life.phaseAfterStop()
-		switch starts := asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed || t.waitsForRetry(n); {
+		switch starts := asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed || sv.retries.waitsForRetry(n); {
 		case starts && n.life.Skipped:
-			t.keepSkipped(n, cause)
+			sv.lives.keepSkipped(n, cause)
 		case starts:
-			t.startWorker(n, cause)
+			sv.startWorker(n, cause)
 		}
 		return
 	}
@@ -93,12 +68,12 @@ func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
 		n.down, asNew = "", true
 	}
 	if asNew || cause.Kind == tree.CauseInitial {
-		n.startedIn = t.epoch
-		t.unblockAll()
+		n.startedIn = sv.epoch
+		sv.queue.unblockAll()
 	}
-	t.markChanged(n)
+	sv.changes.markChanged(n)
 	for _, c := range n.withoutGaps(n.children) {
-		t.startSubtree(c, asNew, cause)
+		sv.startSubtree(c, asNew, cause)
 	}
 }
 
@@ -112,150 +87,150 @@ func startCause(by string) tree.Cause {
 	return operatorCause(by)
 }
 
-func (t *Tree) startWorker(n *node, cause tree.Cause) {
+func (sv *supervision) startWorker(n *node, cause tree.Cause) {
 	switch l := n.life; {
 	case n.job != nil:
-		t.startJob(n, cause)
+		sv.jobs.startJob(n, cause)
 		return
-	case cause.Kind == tree.CauseOperator && t.waitsForRetry(n): // the operator does not want to wait
+	case cause.Kind == tree.CauseOperator && sv.retries.waitsForRetry(n): // the operator does not want to wait
 	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting, l.Phase == tree.PhaseRunning, l.isRestarting():
 		return // it runs, or is about to
 	}
 	if n.effectivePause() != nil {
-		t.postponeStart(n, cause)
+		sv.postponeStart(n, cause)
 		return
 	}
-	t.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
-	if cause.Kind != tree.CauseInitial || !t.recordFirstStartCompactly(n, tree.VerdictStart) {
-		t.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
+	sv.lives.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
+	if cause.Kind != tree.CauseInitial || !sv.journal.recordFirstStartCompactly(n, tree.VerdictStart) {
+		sv.journal.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
 	}
 }
 
 // onStop ends every life at and below the path. They stay stopped until a Start.
-func (t *Tree) onStop(in tree.Stop) error {
-	if n := t.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
-		t.setSpared(n, false)
-		t.recordDecision(n, tree.VerdictStop, operatorCause(in.By), newMessage("stops"))
+func (op *operator) onStop(in tree.Stop) error {
+	if n := op.nodes.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
+		op.compose.setSpared(n, false)
+		op.journal.recordDecision(n, tree.VerdictStop, operatorCause(in.By), newMessage("stops"))
 		return nil
 	}
-	n, err := t.findInSpec(in.Path)
+	n, err := op.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if t.deleting {
-		return refusalError("deleting", text(t.spec.Name))
+	if op.nodes.deleting {
+		return refusalError("deleting", text(op.nodes.spec.Name))
 	}
 	if n.parent == nil {
-		t.failed = false
+		op.nodes.failed = false
 	}
-	t.stopSubtree(n, operatorCause(in.By))
+	op.supervision.stopSubtree(n, operatorCause(in.By))
 	return nil
 }
 
-func (t *Tree) stopSubtree(n *node, cause tree.Cause) {
-	for _, x := range slices.Concat(n.workersInSubtree(), t.leavingNodes()) {
+func (sv *supervision) stopSubtree(n *node, cause tree.Cause) {
+	for _, x := range slices.Concat(n.workersInSubtree(), sv.nodes.leavingNodes()) {
 		if x.isAtOrBelow(n.path) {
-			t.setSpared(x, false)
+			sv.compose.setSpared(x, false)
 		}
 	}
-	t.stopNodes(n, cause)
+	sv.stopNodes(n, cause)
 }
 
 // stopNodes stops n and everything below it until a Start.
-func (t *Tree) stopNodes(n *node, cause tree.Cause) {
+func (sv *supervision) stopNodes(n *node, cause tree.Cause) {
 	var stopped []*node
 	n.walk(func(x *node) {
 		if !x.isWorker() {
 			x.down = tree.PhaseStopped
-			t.markChanged(x)
+			sv.changes.markChanged(x)
 			return
 		}
 		if x.life.phaseAfterStop() == tree.PhaseStopped {
 			return
 		}
 		if x.life.isRestarting() || x.life.Phase == tree.PhaseStopping && x.life.Then == tree.PhasePaused {
-			t.setPhaseAfterStop(x, tree.PhaseStopped, startOptions{})
+			sv.lives.setPhaseAfterStop(x, tree.PhaseStopped, startOptions{})
 		} else {
-			t.stopLife(x, tree.PhaseStopped, startOptions{})
+			sv.lives.stopLife(x, tree.PhaseStopped, startOptions{})
 		}
-		t.recordDecision(x, tree.VerdictStop, cause, newMessage("stops"))
+		sv.journal.recordDecision(x, tree.VerdictStop, cause, newMessage("stops"))
 		stopped = append(stopped, x)
 	})
-	t.orderStops(stopped)
+	sv.orders.orderStops(stopped)
 }
 
 // onDelete stops the tree for good.
-func (t *Tree) onDelete(in tree.Delete) error {
-	t.failed, t.deleting = false, true
-	t.stopAllLingering()
-	t.stopSubtree(t.root, operatorCause(in.By))
+func (op *operator) onDelete(in tree.Delete) error {
+	op.nodes.failed, op.nodes.deleting = false, true
+	op.lives.stopAllLingering()
+	op.supervision.stopSubtree(op.nodes.root, operatorCause(in.By))
 	return nil
 }
 
 // onRestart restarts one worker (restart_child in OTP), or everything below a supervisor. With in.Group
 // it also restarts the siblings that the strategy names. These restarts do not count.
-func (t *Tree) onRestart(in tree.Restart) error {
-	if n := t.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
-		return t.onStop(tree.Stop{Path: in.Path, By: in.By}) // the spec has no next run for it
+func (op *operator) onRestart(in tree.Restart) error {
+	if n := op.nodes.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
+		return op.onStop(tree.Stop{Path: in.Path, By: in.By}) // the spec has no next run for it
 	}
-	n, err := t.findStartable(in.Path)
+	n, err := op.nodes.findStartable(in.Path)
 	if err != nil {
 		return err
 	}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(plainText(in.By))}
-	if workers := t.workersToRestartInTurns(n, in); len(workers) > 0 {
-		t.planRestarts(workers, cause)
+	if workers := op.workersToRestartInTurns(n, in); len(workers) > 0 {
+		op.turns.planRestarts(workers, cause)
 		return nil
 	}
 	switch {
 	case n.life.Phase == tree.PhaseScheduled:
 		return refusalError("job.idle", text(n.path))
 	case n.job.hasRunInProgress() && !n.life.mayHaveProcess():
-		t.stopRun(n, tree.RunCancelled, cause)
+		op.jobs.stopRun(n, tree.RunCancelled, cause)
 	case n.job != nil:
-		t.restartJob(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
+		op.jobs.restartJob(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
 	case n.down != "" || n.isWorker() && !n.life.isActive() && n.life.isSettled():
-		err = t.onStart(tree.Start{Path: in.Path, By: in.By})
+		err = op.onStart(tree.Start{Path: in.Path, By: in.By})
 	case n.isWorker():
-		t.interruptSpared(n)
+		op.compose.interruptSpared(n)
 		if !n.life.isRestarting() { // otherwise it already restarts, and its group waits for it
-			t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseOperator)})
+			op.lives.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseOperator)})
 		}
-		t.recordDecision(n, tree.VerdictRestart, cause, newMessage("restarts"))
+		op.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("restarts"))
 	default:
-		t.restartSupervisor(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
+		op.supervision.restartSupervisor(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
 	}
 	if err == nil && in.Group {
-		t.restartSiblings(n)
+		op.supervision.restartSiblings(n)
 	}
 	return err
 }
 
 // workersToRestartInTurns returns the workers of a rolling restart of n, or nothing if the restart is not a rolling
 // one. A rolling restart leaves out jobs, and workers that are stopped, finished or paused.
-func (t *Tree) workersToRestartInTurns(n *node, in tree.Restart) []*node {
-	if in.Group || in.AtOnce || !in.Rolling && !t.takesTurnsByDefault(n) {
+func (op *operator) workersToRestartInTurns(n *node, in tree.Restart) []*node {
+	if in.Group || in.AtOnce || !in.Rolling && !op.takesTurnsByDefault(n) {
 		return nil
 	}
 	return slices.DeleteFunc(n.workersInSubtree(), func(w *node) bool {
 		isIdle := !w.shouldServe() && w.life.Phase != tree.PhaseFailed && w.life.Kept == nil
-		return w.job != nil || w.isUpdateBlocked() || t.isExtra(w) || isIdle
+		return w.job != nil || w.isUpdateBlocked() || op.extras.isExtra(w) || isIdle
 	})
 }
 
 // takesTurnsByDefault reports whether an operator's restart or move of n handles its workers in turns.
-func (t *Tree) takesTurnsByDefault(n *node) bool {
-	if t.oldRulesLackTurns() {
+func (op *operator) takesTurnsByDefault(n *node) bool {
+	if op.oldRulesLackTurns() {
 		return false
 	}
-	return t.spec.HasServiceRules() && !n.isWorker() &&
+	return op.nodes.spec.HasServiceRules() && !n.isWorker() &&
 		slices.ContainsFunc(n.workersInSubtree(), func(w *node) bool { return w.instanceParentPath() != "" })
 }
 
 // restartSiblings restarts the siblings that a crash of n would restart.
-func (t *Tree) restartSiblings(n *node) {
+func (sv *supervision) restartSiblings(n *node) {
 	for _, y := range n.groupSiblings() {
-		t.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, tree.Cause{Kind: tree.CauseGroup, Path: n.path})
+		sv.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, tree.Cause{Kind: tree.CauseGroup, Path: n.path})
 	}
 }
 
@@ -269,7 +244,7 @@ func (n *node) groupSiblings() []*node {
 
 // Siblings lists the siblings that a crash of a child would restart with it now.
 func (t *Tree) Siblings(path string) (paths []string) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil {
 		return nil
 	}
@@ -282,8 +257,8 @@ func (t *Tree) Siblings(path string) (paths []string) {
 }
 
 // onMove moves a worker, or every worker below a supervisor, to another node.
-func (t *Tree) onMove(in tree.Move) error {
-	n, err := t.findBelowRunningSupervisors(in.Path)
+func (op *operator) onMove(in tree.Move) error {
+	n, err := op.nodes.findBelowRunningSupervisors(in.Path)
 	if err != nil {
 		return err
 	}
@@ -294,13 +269,13 @@ func (t *Tree) onMove(in tree.Move) error {
 		return refusalError("move.each", text(in.Path))
 	}
 	if n.job != nil {
-		return t.moveJob(n, in)
+		return op.jobs.moveJob(n, in)
 	}
 	all := n.workersInSubtree()
 	if !slices.ContainsFunc(all, func(x *node) bool { return x.canMoveTo(in.To) }) {
 		return refusalError("move.none", text(in.Path))
 	}
-	inTurns := !in.Group && t.takesTurnsByDefault(n)
+	inTurns := !in.Group && op.takesTurnsByDefault(n)
 	var waiting []*node
 	for _, x := range all {
 		switch {
@@ -308,14 +283,14 @@ func (t *Tree) onMove(in tree.Move) error {
 		case inTurns && x.life.isServing() && x.effectivePause() == nil:
 			waiting = append(waiting, x)
 		default:
-			t.moveWorker(x, in.To, operatorCause(in.By))
+			op.lives.moveWorker(x, in.To, operatorCause(in.By))
 		}
 	}
 	if len(waiting) > 0 {
-		t.planMoves(waiting, in.To, operatorCause(in.By))
+		op.turns.planMoves(waiting, in.To, operatorCause(in.By))
 	}
 	if in.Group {
-		t.restartSiblings(n)
+		op.supervision.restartSiblings(n)
 	}
 	return nil
 }
@@ -329,15 +304,15 @@ func (n *node) canMoveTo(to string) bool {
 }
 
 // moveWorker moves a worker to a node. "" means any node but its current one.
-func (t *Tree) moveWorker(n *node, to string, cause tree.Cause) {
+func (ls *lives) moveWorker(n *node, to string, cause tree.Cause) {
 	r := startOptions{reason: "move", only: to}
 	if to == "" { // avoid must not be nil, or startNextLife would keep the target of an earlier Move
 		r.avoid = slices.DeleteFunc([]string{cmp.Or(n.life.Node, n.life.Last)}, func(s string) bool { return s == "" })
 	}
 	if n.life.isRestarting() {
-		t.setPhaseAfterStop(n, tree.PhasePending, r)
+		ls.setPhaseAfterStop(n, tree.PhasePending, r)
 	} else {
-		t.startNextLife(n, r)
+		ls.startNextLife(n, r)
 	}
-	t.recordDecision(n, tree.VerdictMove, cause, newMessage("moves"))
+	ls.journal.recordDecision(n, tree.VerdictMove, cause, newMessage("moves"))
 }

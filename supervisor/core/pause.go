@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -52,6 +53,18 @@ import (
 // after the loss of a node. A child that an Edit changed starts with its new spec. Children on a node
 // that is being drained leave it. Pauses further below the path remain.
 
+// pauses handles the inputs that pause and resume paths and nodes. A pause is stored in node.pause or life.Bound.
+type pauses struct {
+	*basics
+	hosts        *hostIndex
+	reservations *reservations
+	otherTrees   *otherTrees
+	updates      *updates
+	lives        *lives
+	supervision  *supervision
+	turns        *turns
+}
+
 // resumeCommand returns the command that ends a pause.
 func resumeCommand(p *tree.PauseStatus) string {
 	if p.Node != "" {
@@ -86,25 +99,25 @@ func (n *node) refuseIfPaused() error {
 	return nil
 }
 
-func (t *Tree) onPause(in tree.Pause) error {
-	n, err := t.findInSpec(in.Path)
+func (pa *pauses) onPause(in tree.Pause) error {
+	n, err := pa.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if err := t.validateOperatorChange(in.Why); err != nil {
+	if err := pa.nodes.validateOperatorChange(in.Why); err != nil {
 		return err
 	}
 	if n.pause != nil {
 		return refusalError("paused.already", n.pause.Text())
 	}
 	already := n.effectivePause() != nil
-	n.pause = &tree.PauseStatus{Path: n.path, By: in.By, Why: in.Why, Since: t.at.Time}
+	n.pause = &tree.PauseStatus{Path: n.path, By: in.By, Why: in.Why, Since: pa.at.Time}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: n.path, Detail: string(describeRequester(in.By, in.Why))}
-	t.recordDecision(n, tree.VerdictPause, cause, newMessage("pauses"))
+	pa.journal.recordDecision(n, tree.VerdictPause, cause, newMessage("pauses"))
 	n.walk(func(x *node) {
-		t.markChanged(x)
+		pa.changes.markChanged(x)
 		if x.isWorker() && !already {
-			t.cancelPendingStart(x, cause)
+			pa.cancelPendingStart(x, cause)
 		}
 	})
 	return nil
@@ -112,149 +125,144 @@ func (t *Tree) onPause(in tree.Pause) error {
 
 // cancelPendingStart cancels a start of x that is not under way yet. A start that the node may already
 // have carried out continues.
-func (t *Tree) cancelPendingStart(x *node, cause tree.Cause) {
+func (pa *pauses) cancelPendingStart(x *node, cause tree.Cause) {
 	switch l := x.life; {
 	case l.Kept != nil:
-		t.setWaitingPhase(x, l)
+		pa.lives.setWaitingPhase(x, l)
 		return
 	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting && !l.Released:
-		t.waitForResume(x, l.Owed)
-	case l.Phase == tree.PhaseStarting && !l.Spawned && l.NotBefore > t.at.Time:
-		t.stopLife(x, tree.PhasePaused, startOptions{})
+		pa.lives.waitForResume(x, l.Owed)
+	case l.Phase == tree.PhaseStarting && !l.Spawned && l.NotBefore > pa.at.Time:
+		pa.lives.stopLife(x, tree.PhasePaused, startOptions{})
 	case l.isRestarting():
-		t.setPhaseAfterStop(x, tree.PhasePaused, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: l.Start})
+		pa.lives.setPhaseAfterStop(x, tree.PhasePaused, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: l.Start})
 	default:
 		return
 	}
-	t.recordDecision(x, tree.VerdictWait, cause, newMessage("suspended"))
+	pa.journal.recordDecision(x, tree.VerdictWait, cause, newMessage("suspended"))
 }
 
 // waitForResume makes n, which has no process, wait for the resume. endedInPause says that its last life
 // ended during the pause; its group then restarts with it on resume.
-func (t *Tree) waitForResume(n *node, endedInPause bool) {
-	t.setIdlePhase(n, tree.PhasePaused)
+func (ls *lives) waitForResume(n *node, endedInPause bool) {
+	ls.setIdlePhase(n, tree.PhasePaused)
 	l := n.life
 	l.Owed = endedInPause
-	t.setLife(n, l)
+	ls.setLife(n, l)
 }
 
 // onEndWhilePaused handles the end of a life during a pause, if another life must follow. That life
 // starts on resume, and does not count as a restart. The node may not know of the pause and may restart
 // the child itself, so the delegated restarts are reserved. If restartDue is false, the child has ended
 // for good, and starts again only because it has a new spec.
-func (t *Tree) onEndWhilePaused(n *node, ev tree.ChildEvent, cause tree.Cause, requested tree.Verdict, restartDue bool) {
+func (pa *pauses) onEndWhilePaused(n *node, ev tree.ChildEvent, cause tree.Cause, requested tree.Verdict, restartDue bool) {
 	host := n.life.Node
 	if restartDue && !ev.Ordered {
-		t.reserveRestarts(n, host, false)
+		pa.reservations.reserveRestarts(n, host, false)
 	}
 	if l := n.life; requested == tree.VerdictMove {
 		l.Avoid = []string{host}
-		t.setLife(n, l)
+		pa.lives.setLife(n, l)
 	}
-	t.recordWaitForResume(n, host, restartDue, cause, newMessage("ended-on"))
+	pa.lives.recordWaitForResume(n, host, restartDue, cause, newMessage("ended-on"))
 }
 
 // recordWaitForResume makes n, whose life is over, wait for the resume, and records why.
-func (t *Tree) recordWaitForResume(n *node, host string, endedInPause bool, cause tree.Cause, what text) {
-	t.waitForResume(n, endedInPause)
-	t.recordDecisionOn(n, host, tree.VerdictWait, cause, newMessage("awaits-resume", what, n.effectivePause().Text()))
+func (ls *lives) recordWaitForResume(n *node, host string, endedInPause bool, cause tree.Cause, what text) {
+	ls.waitForResume(n, endedInPause)
+	ls.journal.recordDecisionOn(n, host, tree.VerdictWait, cause, newMessage("awaits-resume", what, n.effectivePause().Text()))
 }
 
 // onLostWhilePaused handles a paused life that was lost with its node or its lease.
-func (t *Tree) onLostWhilePaused(n *node, cause tree.Cause) {
+func (sv *supervision) onLostWhilePaused(n *node, cause tree.Cause) {
 	if n.job != nil {
-		t.onRunLost(n, cause)
+		sv.jobs.onRunLost(n, cause)
 		return
 	}
 	host, owed := n.life.Node, n.spec.RestartType != tree.Temporary
-	if owed || t.hasPostponedSpec(n) {
-		t.recordWaitForResume(n, host, owed, cause, newMessage("lost"))
+	if owed || sv.updates.hasPostponedSpec(n) {
+		sv.lives.recordWaitForResume(n, host, owed, cause, newMessage("lost"))
 		return
 	}
-	t.setIdlePhase(n, tree.PhaseFailed)
-	t.recordDecisionOn(n, host, tree.VerdictFail, cause, newMessage("lost.temporary"))
+	sv.lives.setIdlePhase(n, tree.PhaseFailed)
+	sv.journal.recordDecisionOn(n, host, tree.VerdictFail, cause, newMessage("lost.temporary"))
 }
 
 // postponeStart delays a start of n until the resume. The start comes from an operator, an Edit, or a
 // supervisor above that starts.
-func (t *Tree) postponeStart(n *node, cause tree.Cause) {
+func (sv *supervision) postponeStart(n *node, cause tree.Cause) {
 	switch l := n.life; {
 	case n.job != nil:
-		t.startJob(n, cause)
+		sv.jobs.startJob(n, cause)
 		return
 	case l.Phase == tree.PhasePaused, l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused:
 		return
 	case l.Phase == tree.PhaseStopping:
-		t.stopLife(n, tree.PhasePaused, startOptions{})
+		sv.lives.stopLife(n, tree.PhasePaused, startOptions{})
 	default:
-		t.waitForResume(n, false)
+		sv.lives.waitForResume(n, false)
 	}
-	t.recordDecision(n, tree.VerdictWait, cause, newMessage("postponed", n.effectivePause().Text()))
+	sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("postponed", n.effectivePause().Text()))
 }
 
 // skipPausedInRestart handles the paused child y when its group restarts, or a supervisor above starts
 // again. Running workers keep running, and workers that would have started again with the others start
 // on resume.
-func (t *Tree) skipPausedInRestart(y *node, parentRestarts bool, cause tree.Cause) {
+func (sv *supervision) skipPausedInRestart(y *node, parentRestarts bool, cause tree.Cause) {
 	stays := (y.spec.RestartType == tree.Temporary || y.hasGivenUp()) && !parentRestarts
 	switch {
 	case y.isWorker():
 		l := y.life
 		over := l.phaseAfterStop()
 		if !stays && !l.Skipped && (over == tree.PhaseFinished || over == tree.PhaseFailed && parentRestarts) {
-			t.postponeStart(y, cause)
+			sv.postponeStart(y, cause)
 		}
 	case y.down != "" && y.down != tree.PhaseStopped && !stays:
 		y.down = ""
-		t.markChanged(y)
+		sv.changes.markChanged(y)
 		for _, c := range y.withoutGaps(y.children) {
-			t.skipPausedInRestart(c, true, cause)
+			sv.skipPausedInRestart(c, true, cause)
 		}
 	}
-	t.joinStopsToBatch(y)
+	sv.lives.joinStopsToBatch(y)
 }
 
 // keepSpecUntilResume lets a paused child that an Edit changed keep its previous spec until the resume.
 // A child without a process gets the new spec at once, and starts on resume even if it had ended for
 // good.
-func (t *Tree) keepSpecUntilResume(n *node, was former, cause tree.Cause) {
+func (ed *editor) keepSpecUntilResume(n *node, was former, cause tree.Cause) {
 	if !n.life.isActive() {
-		t.postponeStart(n, cause)
+		ed.supervision.postponeStart(n, cause)
 		return
 	}
 	n.keepPreviousSpec(was)
 	n.watch = nil // if it was being updated by a rollout, it needs another update
-	t.recordDecision(n, tree.VerdictWait, cause, newMessage("keeps.paused", n.effectivePause().Text()))
-}
-
-// isInRollout reports whether a rollout decides when n is updated.
-func (t *Tree) isInRollout(n *node) bool {
-	return t.rollout.isActive() && n.parent != nil && t.rollout.policyOwner(n) != nil
+	ed.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("keeps.paused", n.effectivePause().Text()))
 }
 
 // hasPostponedSpec reports whether n still has its previous spec because of a pause.
-func (t *Tree) hasPostponedSpec(n *node) bool {
-	return n.nextSpec != nil && n.parent != nil && !t.isInRollout(n)
+func (up *updates) hasPostponedSpec(n *node) bool {
+	return n.nextSpec != nil && n.parent != nil && !up.isInRollout(n)
 }
 
 // applyPostponedSpec gives n the new spec that a pause has delayed. It reports whether there was such a
 // spec, and whether n's node also fits the new spec.
-func (t *Tree) applyPostponedSpec(n *node) (changed, fits bool) {
-	if !t.hasPostponedSpec(n) {
+func (up *updates) applyPostponedSpec(n *node) (changed, fits bool) {
+	if !up.hasPostponedSpec(n) {
 		return false, true
 	}
 	fits = samePlacement(n.spec, n.nextSpec)
 	n.takeNextSpec()
-	t.markChanged(n)
+	up.changes.markChanged(n)
 	return true, fits
 }
 
-func (t *Tree) onResume(in tree.Resume) error {
-	n, err := t.findInSpec(in.Path)
+func (pa *pauses) onResume(in tree.Resume) error {
+	n, err := pa.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if err := t.validateOperatorChange(in.Why); err != nil {
+	if err := pa.nodes.validateOperatorChange(in.Why); err != nil {
 		return err
 	}
 	p := n.effectivePause()
@@ -266,14 +274,14 @@ func (t *Tree) onResume(in tree.Resume) error {
 	}
 	n.pause = nil
 	cause := tree.Cause{Kind: tree.CauseResume, Path: n.path, Detail: string(describeRequester(in.By, in.Why))}
-	t.recordDecision(n, tree.VerdictResume, cause, t.describeResume(n, p))
-	n.walk(func(x *node) { t.markChanged(x) })
-	t.resumeWorkers(n.workersInSubtree(), cause, in.Draining)
+	pa.journal.recordDecision(n, tree.VerdictResume, cause, n.describeResume(pa.at.Time, p))
+	n.walk(func(x *node) { pa.changes.markChanged(x) })
+	pa.resumeWorkers(n.workersInSubtree(), cause, in.Draining)
 	return nil
 }
 
-func (t *Tree) describeResume(n *node, was *tree.PauseStatus) text {
-	after := durationText(t.at.Time - was.Since)
+func (n *node) describeResume(now time.Duration, was *tree.PauseStatus) text {
+	after := durationText(now - was.Since)
 	if p := n.effectivePause(); p != nil {
 		return newMessage("resumes", after, p.Text())
 	}
@@ -288,7 +296,7 @@ func (t *Tree) describeResume(n *node, was *tree.PauseStatus) text {
 
 // resumption is the state of a Resume while it is being carried out.
 type resumption struct {
-	t        *Tree
+	*pauses
 	cause    tree.Cause
 	resumed  map[*node]bool // workers to which no pause applies any more
 	draining []string
@@ -296,32 +304,31 @@ type resumption struct {
 
 // resumeWorkers starts the workers that waited for the end of a pause, unless another pause applies to
 // them.
-func (t *Tree) resumeWorkers(workers []*node, cause tree.Cause, draining []string) {
-	w := resumption{t: t, cause: cause, resumed: make(map[*node]bool), draining: draining}
+func (pa *pauses) resumeWorkers(workers []*node, cause tree.Cause, draining []string) {
+	w := resumption{pauses: pa, cause: cause, resumed: make(map[*node]bool), draining: draining}
 	workers = slices.DeleteFunc(workers, func(n *node) bool { return n.effectivePause() != nil })
 	for _, n := range workers {
 		w.resumed[n] = true
 		if n.life.isActive() {
-			t.markStarted() // otherwise restartWithDependency would skip the tree again
+			pa.otherTrees.markStarted() // otherwise restartWithDependency would skip the tree again
 		}
 	}
 	w.startWorkers(workers)
 }
 
 func (w *resumption) startWorkers(workers []*node) {
-	t := w.t
 	for _, n := range workers {
 		w.applyPostponedShutdown(n)
 	}
 	var owed, rest, ending []*node
 	for _, n := range workers {
-		changed, fits := t.applyPostponedSpec(n)
+		changed, fits := w.updates.applyPostponedSpec(n)
 		switch l := n.life; {
 		case changed:
-			t.startNextLife(n, startOptions{stay: fits, reason: string(tree.CauseUpdate)})
-			t.recordDecision(n, tree.VerdictRestart, w.cause, newMessage("changed.paused"))
+			w.lives.startNextLife(n, startOptions{stay: fits, reason: string(tree.CauseUpdate)})
+			w.journal.recordDecision(n, tree.VerdictRestart, w.cause, newMessage("changed.paused"))
 		case l.Kept != nil:
-			t.setWaitingPhase(n, l)
+			w.lives.setWaitingPhase(n, l)
 		case l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused:
 			ending = append(ending, n)
 		case l.Phase == tree.PhasePaused && l.Owed:
@@ -333,8 +340,8 @@ func (w *resumption) startWorkers(workers []*node) {
 	w.restartGroups(owed)
 	for _, n := range ending {
 		if l := n.life; l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused { // no group has restarted it
-			t.setPhaseAfterStop(n, tree.PhasePending, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
-			t.recordDecision(n, tree.VerdictStart, w.cause, newMessage("starts.resumed"))
+			w.lives.setPhaseAfterStop(n, tree.PhasePending, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
+			w.journal.recordDecision(n, tree.VerdictStart, w.cause, newMessage("starts.resumed"))
 		}
 	}
 	for _, n := range rest {
@@ -352,17 +359,17 @@ func (w *resumption) applyPostponedShutdown(n *node) {
 	}
 	l := n.life
 	l.Unheeded = false
-	w.t.setLife(n, l)
+	w.lives.setLife(n, l)
 	if n.parent.down == "" && n.triggersAutoShutdown() {
-		w.t.shutDownParent(n, w.cause, newMessage("ended.paused"))
+		w.supervision.shutDownParent(n, w.cause, newMessage("ended.paused"))
 	}
 }
 
 // startPaused starts a child that waits for the resume, unless its group has already restarted it.
 func (w *resumption) startPaused(n *node) {
 	if l := n.life; l.Phase == tree.PhasePaused {
-		w.t.startNextLife(n, startOptions{only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
-		w.t.recordDecision(n, tree.VerdictStart, w.cause, newMessage("starts.resumed"))
+		w.lives.startNextLife(n, startOptions{only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
+		w.journal.recordDecision(n, tree.VerdictStart, w.cause, newMessage("starts.resumed"))
 	}
 }
 
@@ -384,8 +391,8 @@ func (w *resumption) restartGroups(endedInPause []*node) {
 			switch {
 			case among[y]:
 				w.startPaused(y)
-			case !w.t.isRenewedInThisStep(y):
-				w.t.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
+			case !w.isRenewedInThisStep(y):
+				w.supervision.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
 			}
 		}
 	}
@@ -393,20 +400,20 @@ func (w *resumption) restartGroups(endedInPause []*node) {
 
 // moveOffDrainingNode moves the children that the pause kept on a node that is being drained.
 func (w *resumption) moveOffDrainingNode(host string) {
-	t, r := w.t, startOptions{reason: string(tree.CauseDrain)}
+	r := startOptions{reason: string(tree.CauseDrain)}
 	var leaving []*node
-	for _, n := range t.workersOnHost(host) {
+	for _, n := range w.hosts.workersOnHost(host) {
 		switch l := n.life; {
-		case !w.resumed[n], t.waitsForEvict(n, false):
+		case !w.resumed[n], w.turns.waitsForEvict(n, false):
 		case l.Phase == tree.PhaseStopping:
 			l.Stay = false
-			t.setLife(n, l)
-		case t.isRenewedInThisStep(n):
-			t.startNextLife(n, r)
+			w.lives.setLife(n, l)
+		case w.isRenewedInThisStep(n):
+			w.lives.startNextLife(n, r)
 		default:
 			leaving = append(leaving, n)
 		}
 	}
 	cause := tree.Cause{Kind: tree.CauseDrain, Path: host, Detail: string(newMessage("draining"))}
-	t.planDrain(leaving, cause)
+	w.turns.planDrain(leaving, cause)
 }

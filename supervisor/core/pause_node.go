@@ -17,38 +17,38 @@ import (
 
 // onPauseNode pauses all lives that would continue on the node, and binds them to it. It leaves out
 // lives that are on their way to another node, were stopped, or have ended for good.
-func (t *Tree) onPauseNode(in tree.PauseNode) error {
+func (pa *pauses) onPauseNode(in tree.PauseNode) error {
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Node, Detail: string(describeRequester(in.By, in.Why))}
-	p := &tree.PauseStatus{Node: in.Node, By: in.By, Why: in.Why, Since: t.at.Time}
-	for _, n := range t.workersOnHost(in.Node) {
+	p := &tree.PauseStatus{Node: in.Node, By: in.By, Why: in.Why, Since: pa.at.Time}
+	for _, n := range pa.hosts.workersOnHost(in.Node) {
 		l := n.life
 		if n.parent == nil || l.Phase == tree.PhaseStopping && !l.Stay {
 			continue
 		}
 		already := n.effectivePause() != nil
 		l.Bound = p
-		t.setLife(n, l)
-		t.recordDecision(n, tree.VerdictPause, cause, newMessage("stays.paused"))
+		pa.lives.setLife(n, l)
+		pa.journal.recordDecision(n, tree.VerdictPause, cause, newMessage("stays.paused"))
 		if !already {
-			t.cancelPendingStart(n, cause)
+			pa.cancelPendingStart(n, cause)
 		}
 	}
 	return nil
 }
 
-func (t *Tree) onResumeNode(in tree.ResumeNode) error {
+func (pa *pauses) onResumeNode(in tree.ResumeNode) error {
 	cause := tree.Cause{Kind: tree.CauseResume, Path: in.Node, Detail: string(message.Asked(text(in.By), text(in.Why)))}
 	var freed []*node
-	for _, n := range t.root.workersInSubtree() {
+	for _, n := range pa.nodes.root.workersInSubtree() {
 		if l := n.life; l.Bound != nil && l.Bound.Node == in.Node {
 			l.Bound = nil
-			t.setLife(n, l)
+			pa.lives.setLife(n, l)
 			if !l.Unheeded { // otherwise it has ended
-				t.recordDecision(n, tree.VerdictResume, cause, newMessage("resumes.node"))
+				pa.journal.recordDecision(n, tree.VerdictResume, cause, newMessage("resumes.node"))
 			}
 			freed = append(freed, n)
 		}
 	}
-	t.resumeWorkers(freed, cause, in.Draining)
+	pa.resumeWorkers(freed, cause, in.Draining)
 	return nil
 }

@@ -126,7 +126,7 @@ func (r *rig) drawPrograms(rt *rapid.T) tree.Input {
 // drawPaused draws a path that is paused; the other one if none is.
 func (r *rig) drawPaused(rt *rapid.T, other string) string {
 	var paths []string
-	for path, n := range r.tree.byPath {
+	for path, n := range r.tree.nodes.byPath {
 		if n.pause != nil {
 			paths = append(paths, path)
 		}
@@ -154,7 +154,7 @@ func (c calm) has(path string) bool {
 // calmed looks at all that is under a pause.
 func calmed(t *Tree) calm {
 	c := calm{make(map[string]life), make(map[string]int)}
-	for path, n := range t.byPath {
+	for path, n := range t.nodes.byPath {
 		if n.effectivePause() == nil {
 			continue
 		}
@@ -204,7 +204,7 @@ func (r *rig) checkPaused(before calm, ds []tree.Decision) {
 		}
 	}
 	for _, d := range ds {
-		if _, known := before.used[d.Path]; known && now.used[d.Path] >= 0 && d.Verdict == tree.VerdictEscalate && r.tree.byPath[d.Path].effectivePause() != nil {
+		if _, known := before.used[d.Path]; known && now.used[d.Path] >= 0 && d.Verdict == tree.VerdictEscalate && r.tree.nodes.byPath[d.Path].effectivePause() != nil {
 			r.Fatalf("%s is paused, and escalates: %+v", d.Path, d)
 		}
 	}
@@ -213,7 +213,7 @@ func (r *rig) checkPaused(before calm, ds []tree.Decision) {
 // programs are those that the workers have.
 func programs(t *Tree) map[string]*tree.Program {
 	all := make(map[string]*tree.Program)
-	for _, n := range t.root.workersInSubtree() {
+	for _, n := range t.nodes.root.workersInSubtree() {
 		all[n.path] = n.spec.Program
 	}
 	return all
@@ -224,7 +224,7 @@ func programs(t *Tree) map[string]*tree.Program {
 func (r *rig) checkMended(before map[string]*tree.Program) {
 	r.Helper()
 	for path, now := range programs(r.tree) {
-		n := r.tree.byPath[path]
+		n := r.tree.nodes.byPath[path]
 		over := n.life.Phase
 		if over == tree.PhaseStopping {
 			over = n.life.Then
@@ -247,7 +247,7 @@ func (r *rig) checkResting(before map[string]view, in tree.Input) {
 	case tree.ResumeNode:
 		delete(r.resting, in.Node)
 	}
-	for path, n := range r.tree.byPath {
+	for path, n := range r.tree.nodes.byPath {
 		l, was := n.life, before[path].status
 		if n.parent == nil || !n.isWorker() {
 			continue
@@ -271,13 +271,13 @@ func (w *walk) goOn() {
 		w.must(tree.ResumeNode{Node: node, By: "ann"})
 		w.checkGroups()
 	}
-	for _, path := range slices.Sorted(maps.Keys(w.tree.byPath)) {
-		if n := w.tree.byPath[path]; n.pause != nil && (n == w.tree.root || n.parent != nil) {
+	for _, path := range slices.Sorted(maps.Keys(w.tree.nodes.byPath)) {
+		if n := w.tree.nodes.byPath[path]; n.pause != nil && (n == w.tree.nodes.root || n.parent != nil) {
 			w.must(tree.Resume{Path: path, By: "ann"})
 			w.checkGroups()
 		}
 	}
-	for path, n := range w.tree.byPath {
+	for path, n := range w.tree.nodes.byPath {
 		if n.effectivePause() != nil || n.life.Unheeded || n.life.Phase == tree.PhasePaused || n.life.Phase == tree.PhaseStopping && n.life.Then == tree.PhasePaused {
 			w.Fatalf("%s is left %s after every resume", path, n.life.Phase)
 		}

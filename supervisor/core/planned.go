@@ -16,6 +16,15 @@ import (
 // among the workers on trial until it does, so a broken file reaches no other worker. A rolling restart ends at its
 // first failure. A move is finished when the worker serves again.
 
+// plans keeps the planned restarts and moves. Those of a worker are in its restartState.
+type plans struct {
+	*basics
+	hosts   *hostIndex
+	retries *retries
+
+	planned map[*node]bool // the workers that have a plan; derived
+}
+
 // plannedRestart is a restart that waits for its turn or is not finished. It is replaced, never modified.
 type plannedRestart struct {
 	Cause tree.Cause `json:"cause"`
@@ -41,20 +50,20 @@ func (n *node) plannedRestart() *plannedRestart { return n.readRestartState().re
 
 func (n *node) plannedMove() *plannedMove { return n.readRestartState().move }
 
-func (t *Tree) setPlannedRestart(n *node, r *plannedRestart) {
+func (pl *plans) setPlannedRestart(n *node, r *plannedRestart) {
 	n.mutableRestartState().restart = r
-	t.indexPlanned(n)
+	pl.indexPlanned(n)
 }
 
-func (t *Tree) setPlannedMove(n *node, m *plannedMove) {
+func (pl *plans) setPlannedMove(n *node, m *plannedMove) {
 	n.mutableRestartState().move = m
-	t.indexPlanned(n)
+	pl.indexPlanned(n)
 }
 
-// indexPlanned updates n's entry in t.planned.
-func (t *Tree) indexPlanned(n *node) {
-	setMember(&t.planned, n, n.plannedRestart() != nil || n.plannedMove() != nil)
-	t.markChanged(n)
+// indexPlanned updates n's entry in pl.planned.
+func (pl *plans) indexPlanned(n *node) {
+	setMember(&pl.planned, n, n.plannedRestart() != nil || n.plannedMove() != nil)
+	pl.changes.markChanged(n)
 }
 
 // setMember adds n to a set or removes it. It allocates the set when that is first needed.
@@ -70,23 +79,23 @@ func setMember(set *map[*node]bool, n *node, member bool) {
 }
 
 // forgetPlansOfRemoved drops what was planned for children that have left the spec or have become jobs.
-func (t *Tree) forgetPlansOfRemoved() {
-	for _, set := range []map[*node]bool{t.planned, t.retrying} {
+func (pl *plans) forgetPlansOfRemoved() {
+	for _, set := range []map[*node]bool{pl.planned, pl.retries.retrying} {
 		for n := range set { // order-free: each is kept or not
-			if n != t.root && (n.parent == nil || t.byPath[n.path] != n || n.job != nil) {
-				t.forgetPlans(n)
+			if n != pl.nodes.root && (n.parent == nil || pl.nodes.byPath[n.path] != n || n.job != nil) {
+				pl.forgetPlans(n)
 			}
 		}
 	}
 }
 
 // forgetPlans drops the planned restart, the planned move and the retry of n.
-func (t *Tree) forgetPlans(n *node) {
+func (pl *plans) forgetPlans(n *node) {
 	if r := n.restarts; r != nil {
 		r.restart, r.move = nil, nil
 	}
-	delete(t.planned, n)
-	t.forgetRetry(n)
+	delete(pl.planned, n)
+	pl.retries.forgetRetry(n)
 }
 
 func (n *node) hasBegunRestart() bool {
@@ -114,63 +123,63 @@ func (n *node) waitsForUntriedChange() bool {
 }
 
 // planRestarts plans a restart of the workers, and begins those whose turn it is.
-func (t *Tree) planRestarts(workers []*node, cause tree.Cause) {
+func (tn *turns) planRestarts(workers []*node, cause tree.Cause) {
 	for _, n := range workers {
-		t.setPlannedRestart(n, &plannedRestart{Cause: cause, Epoch: n.life.Epoch, Since: t.at.Time})
-		if t.restartsWithoutTrial(n) {
-			t.beginRestart(n)
-			t.setPlannedRestart(n, nil)
+		tn.plans.setPlannedRestart(n, &plannedRestart{Cause: cause, Epoch: n.life.Epoch, Since: tn.at.Time})
+		if tn.trials.restartsWithoutTrial(n) {
+			tn.beginRestart(n)
+			tn.plans.setPlannedRestart(n, nil)
 		}
 	}
-	t.takeTurns()
+	tn.takeTurns()
 	for _, n := range workers {
 		if n.plannedRestart() != nil && !n.hasBegunRestart() {
-			t.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.restart"))
+			tn.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.restart"))
 		}
 	}
 }
 
 // planMoves plans a move of the workers, and begins those whose turn it is. to is a node, or empty for any other node.
-func (t *Tree) planMoves(workers []*node, to string, cause tree.Cause) {
-	if t.oldRulesLackTurns() {
-		t.moveAllAtOnce(workers, cause)
+func (tn *turns) planMoves(workers []*node, to string, cause tree.Cause) {
+	if tn.oldRulesLackTurns() {
+		tn.supervision.moveAllAtOnce(workers, cause)
 		return
 	}
 	for _, n := range workers {
-		t.setPlannedMove(n, &plannedMove{Cause: cause, From: n.life.Node, To: to, Since: t.at.Time})
+		tn.plans.setPlannedMove(n, &plannedMove{Cause: cause, From: n.life.Node, To: to, Since: tn.at.Time})
 	}
-	t.takeTurns()
+	tn.takeTurns()
 	for _, n := range workers {
 		if n.waitsToMove() {
-			t.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.move"))
+			tn.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.move"))
 		}
 	}
 }
 
 // beginRestart restarts n without its siblings. The restart does not count.
-func (t *Tree) beginRestart(n *node) {
+func (tn *turns) beginRestart(n *node) {
 	cause, what := n.plannedRestart().Cause, "restarts"
 	if cause.Kind == tree.CauseFiles {
 		what = "changed.files"
 	}
-	t.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
-	t.recordDecision(n, tree.VerdictRestart, cause, newMessage(what))
+	tn.lives.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
+	tn.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage(what))
 }
 
 // beginMoves moves the workers. Each supervisor applies its strategy once to those that must leave their node.
-func (t *Tree) beginMoves(workers []*node) {
+func (tn *turns) beginMoves(workers []*node) {
 	var causes []tree.Cause
 	displaced := make(map[tree.Cause][]*node)
 	slices.SortFunc(workers, compareStartOrder)
 	for _, n := range workers {
 		m := *n.plannedMove()
-		m.Begun, m.Since = true, t.at.Time
-		t.setPlannedMove(n, &m)
+		m.Begun, m.Since = true, tn.at.Time
+		tn.plans.setPlannedMove(n, &m)
 		if !n.hasStandIns() { // no other worker waits for it
-			t.setPlannedMove(n, nil)
+			tn.plans.setPlannedMove(n, nil)
 		}
 		if m.Cause.Kind == tree.CauseOperator || m.Cause.Kind == tree.CauseRebalance {
-			t.moveWorker(n, m.To, m.Cause)
+			tn.lives.moveWorker(n, m.To, m.Cause)
 			continue
 		}
 		if displaced[m.Cause] == nil {
@@ -179,65 +188,64 @@ func (t *Tree) beginMoves(workers []*node) {
 		displaced[m.Cause] = append(displaced[m.Cause], n)
 	}
 	for _, cause := range causes {
-		t.restartDisplaced(displaced[cause], startOptions{reason: string(cause.Kind)}, cause)
+		tn.supervision.restartDisplaced(displaced[cause], startOptions{reason: string(cause.Kind)}, cause)
 	}
 }
 
 // finishPlanned drops the restarts and moves that are finished, and fails the restarts that have missed their deadline.
 func (p *schedule) finishPlanned() {
-	t := p.t
-	for _, n := range t.plannedWorkers() {
+	for _, n := range p.plans.plannedWorkers() {
 		if n.plannedMove() != nil && (!n.shouldServe() || n.hasBegunMove() && n.life.isServing()) {
-			p.add(func() { t.setPlannedMove(n, nil) })
+			p.add(func() { p.plans.setPlannedMove(n, nil) })
 		}
 		r := n.plannedRestart()
 		if r == nil {
 			continue
 		}
-		_, policy := t.plannedPolicy(n, r.Cause.Kind)
+		_, policy := p.nodes.plannedPolicy(n, r.Cause.Kind)
 		switch l := &n.life; {
 		case l.Kept != nil && !n.hasBegunRestart(): // its process would otherwise miss the restart
 		case !n.shouldServe() && (l.Phase != tree.PhaseFailed || n.hasDownAncestor()):
-			p.add(func() { t.setPlannedRestart(n, nil) })
+			p.add(func() { p.plans.setPlannedRestart(n, nil) })
 		case !n.hasBegunRestart():
 		case l.isServing():
 			if p.hasReached(n.minReadyAt(policy)) {
-				p.add(func() { t.setPlannedRestart(n, nil) })
+				p.add(func() { p.plans.setPlannedRestart(n, nil) })
 			}
 		case r.Failed == "" && p.hasReached(r.Since+policy.Deadline):
-			p.add(func() { t.failPlannedRestart(n, t.describeMissedDeadline(n, policy)) })
+			p.add(func() { p.plans.failPlannedRestart(n, p.updates.describeMissedDeadline(n, policy)) })
 		}
 	}
 }
 
 // failPlannedRestart notes that n has failed after its planned restart, if it had one. If an operator asked for a
 // rolling restart, the workers that still wait are not restarted.
-func (t *Tree) failPlannedRestart(n *node, how text) {
+func (pl *plans) failPlannedRestart(n *node, how text) {
 	if !n.hasBegunRestart() || n.plannedRestart().Failed != "" {
 		return
 	}
 	r := *n.plannedRestart()
 	r.Failed = string(cmp.Or(how, newMessage("spoilt.ended")))
-	t.setPlannedRestart(n, &r)
+	pl.setPlannedRestart(n, &r)
 	if r.Cause.Kind != tree.CauseOperator {
 		return
 	}
-	for _, y := range t.plannedWorkers() {
+	for _, y := range pl.plannedWorkers() {
 		if other := y.plannedRestart(); other != nil && other.Cause == r.Cause && !y.hasBegunRestart() {
-			t.setPlannedRestart(y, nil)
-			t.recordDecision(y, tree.VerdictStay, r.Cause, newMessage("planned.cancelled", text(n.path), text(r.Failed)))
+			pl.setPlannedRestart(y, nil)
+			pl.journal.recordDecision(y, tree.VerdictStay, r.Cause, newMessage("planned.cancelled", text(n.path), text(r.Failed)))
 		}
 	}
 }
 
 // onUndrain cancels the moves that wait because the node was being drained.
-func (t *Tree) onUndrain(in tree.Undrain) error {
+func (pl *plans) onUndrain(in tree.Undrain) error {
 	err := tree.ErrStale
-	for _, n := range t.workersOnHost(in.Node) {
+	for _, n := range pl.hosts.workersOnHost(in.Node) {
 		if n.waitsToMove() && n.plannedMove().Cause.Kind == tree.CauseDrain {
 			err = nil
-			t.recordDecision(n, tree.VerdictStay, n.plannedMove().Cause, newMessage("planned.undrained"))
-			t.setPlannedMove(n, nil)
+			pl.journal.recordDecision(n, tree.VerdictStay, n.plannedMove().Cause, newMessage("planned.undrained"))
+			pl.setPlannedMove(n, nil)
 		}
 	}
 	return err
@@ -246,7 +254,7 @@ func (t *Tree) onUndrain(in tree.Undrain) error {
 // Planned lists the restarts and moves that wait for their turn or are not finished, in start order.
 func (t *Tree) Planned() (all []tree.Planned) {
 	missing := make(map[*node]text)
-	for _, n := range t.plannedWorkers() {
+	for _, n := range t.plans.plannedWorkers() {
 		if r := n.plannedRestart(); r != nil {
 			p := tree.Planned{Path: n.path, Cause: r.Cause.Kind, Begun: n.hasBegunRestart(), Since: r.Since, Failed: renderText(text(r.Failed))}
 			if !p.Begun {
@@ -280,7 +288,7 @@ func (t *Tree) describeWait(n *node, untriedChange bool, missing map[*node]text)
 		missing[s] = ""
 		if i := slices.IndexFunc(s.children, func(y *node) bool { return y.shouldServe() && !y.life.isServing() }); i >= 0 {
 			id := "planned.not-ready"
-			if t.isExtra(s.children[i]) {
+			if t.extras.isExtra(s.children[i]) {
 				id = "planned.extra"
 			}
 			missing[s] = newMessage(id, text(s.children[i].path))

@@ -10,12 +10,12 @@ import (
 // on addresses.
 
 // Addresses returns the addresses of the current spec. Do not change them.
-func (t *Tree) Addresses() []tree.Address { return t.addresses }
+func (t *Tree) Addresses() []tree.Address { return t.nodes.addresses }
 
 // FormerAddresses returns the addresses of the spec that the current rollout would restore in a revert,
 // or nil if there is no such spec.
 func (t *Tree) FormerAddresses() []tree.Address {
-	if base := t.rollbackSpec(); base != nil {
+	if base := t.updates.rollbackSpec(); base != nil {
 		return base.Addresses()
 	}
 	return nil
@@ -24,7 +24,7 @@ func (t *Tree) FormerAddresses() []tree.Address {
 // Backends returns the workers at and below a path that have a node. wanted is false if no worker runs
 // there, and none is on its way to start.
 func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
-	top := t.byPath[path]
+	top := t.nodes.byPath[path]
 	if top == nil {
 		return nil, false
 	}
@@ -45,7 +45,7 @@ func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
 		}
 		all = append(all, b)
 	})
-	if n := t.lingeringAt(path); n != nil {
+	if n := t.nodes.lingeringAt(path); n != nil {
 		all, wanted = append(all, tree.Backend{Path: path, Node: n.life.Node}), true
 	}
 	return all, wanted
@@ -53,7 +53,7 @@ func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
 
 // Program returns what a worker runs now; nil if there is no such worker.
 func (t *Tree) Program(path string) *tree.Program {
-	if n := t.nodeWithLife(path); n != nil && n.isWorker() {
+	if n := t.nodes.nodeWithLife(path); n != nil && n.isWorker() {
 		return n.spec.Program
 	}
 	return nil
@@ -65,6 +65,6 @@ func (t *Tree) ClosesListen() bool { return t.closesListen }
 
 // CloseListen makes ClosesListen true from now on, if the tree has a fixed port. Call it after the Step of an apply.
 func (t *Tree) CloseListen() {
-	t.closesListen = t.closesListen || slices.ContainsFunc(t.addresses, func(a tree.Address) bool { return a.Listen != 0 })
-	t.invalidateRest()
+	t.closesListen = t.closesListen || slices.ContainsFunc(t.nodes.addresses, func(a tree.Address) bool { return a.Listen != 0 })
+	t.changes.invalidateRest()
 }

@@ -15,11 +15,11 @@ import (
 // The numbers of the current spec take precedence, so At or Publish of a result may be 0. If the ID of a
 // result is taken, its name has a suffix that begins with "@".
 func (t *Tree) LingeringAddresses() []tree.Address {
-	if !t.rollout.isActive() {
+	if !t.updates.rollout.isActive() {
 		return nil
 	}
-	set := newAddressSet(t.addresses)
-	t.root.walk(func(n *node) {
+	set := newAddressSet(t.nodes.addresses)
+	t.nodes.root.walk(func(n *node) {
 		if !n.isWorker() || n.nextSpec == nil {
 			return
 		}
@@ -27,7 +27,7 @@ func (t *Tree) LingeringAddresses() []tree.Address {
 			set.addLingering(n.addressOf(p))
 		}
 	})
-	for _, n := range t.leavingNodes() {
+	for _, n := range t.nodes.leavingNodes() {
 		if n.life.Spared { // a migration may need it
 			for _, p := range n.spec.Program.Ports {
 				set.addLingering(n.addressOf(p))

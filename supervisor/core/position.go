@@ -11,8 +11,8 @@ const maxPredecessors = 256
 //
 // The result includes indirect predecessors, because the workers in between may have finished, or run on other nodes.
 func (t *Tree) Position(path string, trees map[string]*Tree) *tree.Position {
-	n := t.byPath[path]
-	if n == nil || len(t.spec.After) == 0 && !t.startOrder.isUsed && !t.InOrder(path) {
+	n := t.nodes.byPath[path]
+	if n == nil || len(t.nodes.spec.After) == 0 && !t.startOrder.isUsed && !t.InOrder(path) {
 		return nil
 	}
 	p := &tree.Position{Index: make(map[string]int), After: make(map[string]int)}
@@ -20,9 +20,9 @@ func (t *Tree) Position(path string, trees map[string]*Tree) *tree.Position {
 	todo := []*node{n}
 	for i := 0; i < min(len(todo), maxPredecessors); i++ {
 		todo[i].addSiblingIndexes(p.After)
-		for _, before := range trees[tree.TreeName(todo[i].path)].namedPredecessors(todo[i]) {
-			if of := trees[tree.TreeName(before)]; of != nil && of.byPath[before] != nil && p.After[before] != tree.MaxChildren {
-				todo = append(todo, of.byPath[before])
+		for _, before := range trees[tree.TreeName(todo[i].path)].nodes.namedPredecessors(todo[i]) {
+			if of := trees[tree.TreeName(before)]; of != nil && of.nodes.byPath[before] != nil && p.After[before] != tree.MaxChildren {
+				todo = append(todo, of.nodes.byPath[before])
 			}
 			p.After[before] = tree.MaxChildren
 		}
@@ -44,11 +44,11 @@ func (n *node) addSiblingIndexes(indexes map[string]int) {
 }
 
 // namedPredecessors returns the paths in the StartsAfter of n, which may be a set of instances, and in the After of its tree.
-func (t *Tree) namedPredecessors(n *node) (paths []string) {
+func (ni *nodeIndex) namedPredecessors(n *node) (paths []string) {
 	if n.parent != nil {
 		for _, on := range n.startConditions() {
 			paths = append(paths, n.childInSpec().parent.path+"/"+on.ID)
 		}
 	}
-	return append(paths, t.spec.After...)
+	return append(paths, ni.spec.After...)
 }

@@ -18,35 +18,35 @@ import "github.com/selfware/selfware/tree"
 // worth trying.
 
 // onNodeCannotStart makes n wait for a new placement, since its node cannot start it.
-func (t *Tree) onNodeCannotStart(n *node, ev tree.ChildEvent) {
+func (es *events) onNodeCannotStart(n *node, ev tree.ChildEvent) {
 	l := n.life
 	host, cause := l.Node, tree.Cause{Kind: tree.CauseNodes, Path: l.Node, Detail: string(describeEnd(ev))}
 	l.Phase, l.Node = tree.PhasePending, "" // Last still names the node where n really ran
-	t.setLife(n, l)
+	es.lives.setLife(n, l)
 	if n.effectivePause() != nil {
-		t.recordWaitForResume(n, host, false, cause, newMessage("ended-on"))
+		es.lives.recordWaitForResume(n, host, false, cause, newMessage("ended-on"))
 		return
 	}
-	t.startNextLife(n, startOptions{reason: l.Start})
+	es.lives.startNextLife(n, startOptions{reason: l.Start})
 	verdict, what := tree.VerdictMove, "unfit"
 	if n.home != "" {
 		verdict, what = tree.VerdictWait, "unfit.waits"
 	}
-	t.recordDecisionOn(n, host, verdict, cause, newMessage(what))
+	es.journal.recordDecisionOn(n, host, verdict, cause, newMessage(what))
 }
 
 // onNoNodeCanStart handles a failed start that would fail on every other node too.
-func (t *Tree) onNoNodeCanStart(in tree.Nowhere) error {
-	t.nowhere = &in
-	defer func() { t.nowhere = nil }()
+func (es *events) onNoNodeCanStart(in tree.Nowhere) error {
+	es.nowhere = &in
+	defer func() { es.nowhere = nil }()
 	in.Unfit = false
-	return t.onEvent(in.ChildEvent, true)
+	return es.onEvent(in.ChildEvent, true)
 }
 
 // Asks returns the placement request that a worker would make if it needed a node now. It returns false
 // if there is no such worker.
 func (t *Tree) Asks(path string) (tree.Request, bool) {
-	if n := t.nodeWithLife(path); n != nil && n.isWorker() {
+	if n := t.nodes.nodeWithLife(path); n != nil && n.isWorker() {
 		return n.placementRequest(), true
 	}
 	return tree.Request{}, false
@@ -55,7 +55,7 @@ func (t *Tree) Asks(path string) (tree.Request, bool) {
 // Starts returns what nodes must have to start the children at and below a path.
 func (t *Tree) Starts(path string) map[tree.Prerequisites]bool {
 	all := make(map[tree.Prerequisites]bool)
-	if n := t.byPath[path]; n != nil {
+	if n := t.nodes.byPath[path]; n != nil {
 		for _, w := range n.workersInSubtree() {
 			all[w.spec.Program.Prerequisites()] = true
 		}

@@ -75,7 +75,7 @@ func newWalk(f failer, spec tree.Spec) *walk {
 func (w *walk) random(rt *rapid.T) {
 	switch rapid.IntRange(0, 11).Draw(rt, "do") {
 	case 0:
-		w.now += pauses.Draw(rt, "pause")
+		w.now += timeSteps.Draw(rt, "pause")
 		w.refresh()
 		if rapid.IntRange(0, 3).Draw(rt, "raise") == 0 {
 			w.level = max(w.level, rapid.IntRange(1, NewestLevel).Draw(rt, "level"))
@@ -101,7 +101,7 @@ func (w *walk) random(rt *rapid.T) {
 func (w *walk) try(in tree.Input) error {
 	w.Helper()
 	wasDown := make(map[string]bool)
-	for path, n := range w.tree.byPath {
+	for path, n := range w.tree.nodes.byPath {
 		wasDown[path] = n.isWorker() || n.down != ""
 	}
 	before, lives := leased(w.tree), w.presentLives()
@@ -157,14 +157,14 @@ func (w *walk) checkLeft(before map[tree.Ref]string, in tree.Input, ds []tree.De
 		return
 	}
 	for _, path := range on {
-		l := &w.tree.nodeWithLife(path).life
+		l := &w.tree.nodes.nodeWithLife(path).life
 		if leased && l.Exclusive && l.mayHaveProcess() {
 			continue // until the lease has run out
 		}
-		if !lost && w.tree.nodeWithLife(path).effectivePause() != nil {
+		if !lost && w.tree.nodes.nodeWithLife(path).effectivePause() != nil {
 			continue // a drain moves nothing that is paused
 		}
-		if n := w.tree.nodeWithLife(path); !lost && w.level >= admissionLevel && (n.waitsToMove() || w.tree.waitsForEvict(n, false)) {
+		if n := w.tree.nodes.nodeWithLife(path); !lost && w.level >= admissionLevel && (n.waitsToMove() || w.tree.turns.waitsForEvict(n, false)) {
 			continue // until its turn
 		}
 		if leaves := l.Phase == tree.PhaseStopping && !(l.Then == tree.PhasePending && l.Stay); lost || !leaves {
@@ -193,7 +193,7 @@ func (w *walk) again(in tree.Input) {
 func (w *walk) follow(in tree.Input, wasDown map[string]bool) {
 	switch in := in.(type) {
 	case tree.Stop:
-		for path, n := range w.tree.byPath {
+		for path, n := range w.tree.nodes.byPath {
 			if n.isWorker() && n.parent != nil && underPath(path, in.Path) {
 				w.stopped[path] = true
 			}
@@ -221,7 +221,7 @@ func (w *walk) forget(top string) {
 func (w *walk) checkStopped() {
 	w.Helper()
 	for path := range w.stopped {
-		switch n := w.tree.byPath[path]; {
+		switch n := w.tree.nodes.byPath[path]; {
 		case n == nil || n.parent == nil: // many an input may take an edit back
 			delete(w.stopped, path)
 		case !n.life.isStoppedByOperator():
@@ -317,12 +317,12 @@ func (w *walk) heal() {
 			w.mustTry(tree.ChildEvent{Path: c.Path, Epoch: c.Epoch, Type: tree.EventStarted, Restarts: w.alone(c.Path)})
 		}
 	}
-	if w.tree.failed {
+	if w.tree.nodes.failed {
 		w.mustTry(tree.Start{Path: w.tree.Name(), By: "ann"})
 	}
-	bound := 10*len(w.tree.byPath) + 20
-	if w.tree.rollout.isProgressing() || len(w.tree.planned) > 0 {
-		bound += 20 * len(w.tree.byPath) // there, and back
+	bound := 10*len(w.tree.nodes.byPath) + 20
+	if w.tree.updates.rollout.isProgressing() || len(w.tree.plans.planned) > 0 {
+		bound += 20 * len(w.tree.nodes.byPath) // there, and back
 	}
 	for did := true; did; bound-- {
 		w.allWell()
@@ -333,19 +333,19 @@ func (w *walk) heal() {
 		w.checkGroups()
 	}
 	w.refresh()
-	for path, n := range w.tree.byPath {
+	for path, n := range w.tree.nodes.byPath {
 		l := &n.life
 		switch {
 		case !n.isWorker():
-		case (n.hasHeldStart() || w.tree.holdsBackMigration(n)) && w.tree.rollout.isActive() && !w.tree.rollout.isProgressing(): // until an operator resumes it
+		case (n.hasHeldStart() || w.tree.waits.holdsBackMigration(n)) && w.tree.updates.rollout.isActive() && !w.tree.updates.rollout.isProgressing(): // until an operator resumes it
 		case !l.isSettled():
 			w.Fatalf("%s is left %s (P5)", path, l.Phase)
 		case l.isStoppedByOperator() || n.parent.down != "":
 		case n.spec.RestartType == tree.Permanent && l.Phase != tree.PhaseRunning && !overByWord(n):
 			w.Fatalf("%s is permanent and left %s (P5)", path, l.Phase)
 		}
-		if moves := w.tree.rollout.isProgressing(); n.watch != nil && moves && !n.isUpdateBlocked() || n.nextSpec != nil && moves && !n.isUpdateBlocked() {
-			w.Fatalf("%s is left in a rollout that is %s", path, w.tree.rollout.Phase)
+		if moves := w.tree.updates.rollout.isProgressing(); n.watch != nil && moves && !n.isUpdateBlocked() || n.nextSpec != nil && moves && !n.isUpdateBlocked() {
+			w.Fatalf("%s is left in a rollout that is %s", path, w.tree.updates.rollout.Phase)
 		}
 	}
 }

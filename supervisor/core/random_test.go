@@ -19,7 +19,7 @@ var (
 	strategies   = rapid.SampledFrom([]tree.Strategy{tree.OneForOne, tree.OneForAll, tree.RestForOne})
 	restartTypes = rapid.SampledFrom([]tree.RestartType{tree.Permanent, tree.Permanent, tree.Transient, tree.Temporary})
 	anyNode      = rapid.SampledFrom([]string{"n1", "n2", "n3", "n4"})
-	pauses       = rapid.SampledFrom([]time.Duration{
+	timeSteps    = rapid.SampledFrom([]time.Duration{
 		0, 0, time.Nanosecond, time.Second, 2 * time.Second, 10 * time.Second, time.Minute,
 	})
 )
@@ -150,7 +150,7 @@ func drawExhausted(rt *rapid.T, of tree.RestartType) *tree.Exhausted {
 
 // drawPath draws a path of the tree, or now and then one it does not have.
 func (r *rig) drawPath(rt *rapid.T) string {
-	paths := append(slices.Sorted(maps.Keys(r.tree.byPath)), "t/nobody")
+	paths := append(slices.Sorted(maps.Keys(r.tree.nodes.byPath)), "t/nobody")
 	return rapid.SampledFrom(paths).Draw(rt, "path")
 }
 
@@ -191,7 +191,7 @@ func (r *rig) drawEvent(rt *rapid.T) tree.Input {
 		ev.Type = tree.EventRestarted
 		ev.Restarts = rapid.IntRange(0, 6).Draw(rt, "restarts")
 		for range rapid.IntRange(0, ev.Restarts).Draw(rt, "ages") {
-			ev.Ages = append(ev.Ages, pauses.Draw(rt, "age"))
+			ev.Ages = append(ev.Ages, timeSteps.Draw(rt, "age"))
 		}
 		slices.SortFunc(ev.Ages, func(a, b time.Duration) int { return cmp.Compare(b, a) })
 	default:
@@ -246,7 +246,7 @@ func (r *rig) drawLoss(rt *rapid.T) tree.Input {
 
 // settleKept continues or ends each kept life.
 func (w *walk) settleKept(ends func() bool) {
-	for _, n := range w.tree.root.workersInSubtree() {
+	for _, n := range w.tree.nodes.root.workersInSubtree() {
 		if n.life.Kept == nil {
 			continue
 		}

@@ -32,20 +32,20 @@ func (l *life) servingSince() time.Duration {
 }
 
 // onReadiness records that the running worker n is not ready, or is ready again if notReady is empty.
-func (t *Tree) onReadiness(n *node, notReady string) error {
+func (ls *lives) onReadiness(n *node, notReady string) error {
 	l := n.life
 	if l.isServing() == (notReady == "") {
 		return tree.ErrStale
 	}
-	l.Readiness = &readiness{NotReady: notReady, Since: t.at.Time}
-	t.setLife(n, l)
+	l.Readiness = &readiness{NotReady: notReady, Since: ls.at.Time}
+	ls.setLife(n, l)
 	return nil
 }
 
 // ServingSince returns the earliest time since which a worker at or below path has been up and ready. It returns
 // false if no worker there is.
 func (t *Tree) ServingSince(path string) (since time.Duration, serves bool) {
-	if top := t.byPath[path]; top != nil {
+	if top := t.nodes.byPath[path]; top != nil {
 		top.walk(func(n *node) {
 			if l := &n.life; n.isWorker() && l.isServing() && (!serves || l.servingSince() < since) {
 				since, serves = l.servingSince(), true

@@ -161,7 +161,7 @@ func TestInstancesReference(t *testing.T) {
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
 			switch rapid.IntRange(0, 5).Draw(rt, "do") {
 			case 0:
-				w.now += pauses.Draw(rt, "pause")
+				w.now += timeSteps.Draw(rt, "pause")
 			case 1, 2:
 				w.obey(allNodes)
 			case 3:
@@ -212,12 +212,12 @@ func scaleMany(rt *rapid.T, w *walk, model *manyModel) {
 	for _, p := range before[min(len(before), size):] {
 		want[p] = tree.VerdictRemove
 		delete(model.up, p)
-		if w.tree.byPath[p] == nil { // it had no life that had to end first
+		if w.tree.nodes.byPath[p] == nil { // it had no life that had to end first
 			delete(model.charge, p)
 		}
 	}
 	for _, p := range after[min(len(after), len(before)):] {
-		n := w.tree.byPath[p]
+		n := w.tree.nodes.byPath[p]
 		if len(n.history.toStateFormat(n.path)) < 2 || n.readRestartState().window == nil {
 			delete(model.charge, p)
 		}
@@ -252,11 +252,11 @@ func compareMany(rt *rapid.T, w *walk, model *manyModel) (isCompared bool) {
 		return false
 	}
 	path := rapid.SampledFrom(model.paths(model.spec.Children[pos])).Draw(rt, "process")
-	if l := w.tree.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
+	if l := w.tree.nodes.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
 		return false
 	}
 	normal := rapid.IntRange(0, 3).Draw(rt, "normal") == 0
-	ev := tree.ChildEvent{Path: path, Epoch: w.tree.byPath[path].life.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 1}
+	ev := tree.ChildEvent{Path: path, Epoch: w.tree.nodes.byPath[path].life.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 1}
 	if normal {
 		ev.Reason, ev.Code = tree.ExitNormal, 0
 	}
@@ -271,7 +271,7 @@ func compareMany(rt *rapid.T, w *walk, model *manyModel) (isCompared bool) {
 		rt.Fatalf("%s ends at %v (normal: %v): %v %v, the model says %v", path, w.now, normal, err, got, want)
 	}
 	for _, path := range slices.Sorted(maps.Keys(model.up)) {
-		l := w.tree.byPath[path].life
+		l := w.tree.nodes.byPath[path].life
 		if is := !l.isSettled() && !(l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending) || l.Phase == tree.PhaseRunning; is != model.up[path] && !model.failed {
 			rt.Fatalf("%s is %s, the model says up: %v", path, l.Phase, model.up[path])
 		}

@@ -323,7 +323,7 @@ func TestNestedReference(t *testing.T) {
 		for range rapid.IntRange(1, 80).Draw(rt, "steps") {
 			switch rapid.IntRange(0, 7).Draw(rt, "do") {
 			case 0:
-				w.now += pauses.Draw(rt, "pause")
+				w.now += timeSteps.Draw(rt, "pause")
 			case 1, 2, 3:
 				w.obey(allNodes)
 			default:
@@ -356,12 +356,12 @@ func (w *walk) happen(rt *rapid.T, c *chronicle) {
 	paths := []string{c.spec.Name}
 	eachChild(&c.spec, func(path string, _ *tree.ChildSpec) { paths = append(paths, path) })
 	f := fact{path: rapid.SampledFrom(paths).Draw(rt, "path"), at: w.now}
-	n := w.tree.byPath[f.path]
+	n := w.tree.nodes.byPath[f.path]
 	var in tree.Input
 	switch do := rapid.IntRange(0, 9).Draw(rt, "what"); {
 	case do == 0:
 		f.stop, in = true, tree.Stop{Path: f.path, By: "ann"}
-	case do <= 2 || w.tree.failed:
+	case do <= 2 || w.tree.nodes.failed:
 		f.start, in = true, tree.Start{Path: f.path, By: "ann"}
 	case !n.isWorker() || !n.life.mayHaveProcess() || n.life.Phase == tree.PhaseStopping:
 		return
@@ -396,11 +396,11 @@ func (w *walk) happen(rt *rapid.T, c *chronicle) {
 // runsAs: each child is where the chronicle says.
 func (w *walk) runsAs(want *told) {
 	w.Helper()
-	if w.tree.failed != want.failed {
-		w.Fatalf("the tree has failed: %v, by the chronicle: %v", w.tree.failed, want.failed)
+	if w.tree.nodes.failed != want.failed {
+		w.Fatalf("the tree has failed: %v, by the chronicle: %v", w.tree.nodes.failed, want.failed)
 	}
 	eachChild(&want.spec, func(path string, x *tree.ChildSpec) {
-		n := w.tree.byPath[path]
+		n := w.tree.nodes.byPath[path]
 		is := n.life.Phase
 		switch {
 		case x.Supervisor != nil:

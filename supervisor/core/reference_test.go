@@ -143,7 +143,7 @@ func TestReference(t *testing.T) {
 			case 6:
 				pauseOrResume(w, model)
 			case 0:
-				w.now += pauses.Draw(rt, "pause")
+				w.now += timeSteps.Draw(rt, "pause")
 			case 1, 2:
 				w.obey(allNodes)
 			default:
@@ -240,10 +240,10 @@ func compare(rt *rapid.T, w *walk, model *naive) (isCompared bool) {
 	}
 	pos := rapid.IntRange(0, len(model.spec.Children)-1).Draw(rt, "child")
 	path := model.path(model.spec.Children[pos])
-	if l := w.tree.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
+	if l := w.tree.nodes.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
 		return false
 	}
-	ev := tree.ChildEvent{Path: path, Epoch: w.tree.byPath[path].life.Epoch, Type: tree.EventExited, Reason: tree.ExitError}
+	ev := tree.ChildEvent{Path: path, Epoch: w.tree.nodes.byPath[path].life.Epoch, Type: tree.EventExited, Reason: tree.ExitError}
 	if ev.Code = max(0, rapid.IntRange(-1, 5).Draw(rt, "code")); ev.Code == 0 {
 		ev.Reason = tree.ExitNormal
 	}

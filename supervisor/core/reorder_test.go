@@ -23,7 +23,7 @@ func TestReorder(t *testing.T) {
 		for range rapid.IntRange(0, 40).Draw(rt, "steps") {
 			w.random(rt)
 		}
-		if w.tree.failed || w.tree.deleting || w.heldBack() {
+		if w.tree.nodes.failed || w.tree.nodes.deleting || w.heldBack() {
 			return // an Edit starts a failed tree, and starts again what has not started yet
 		}
 		w.permute(rt)
@@ -43,8 +43,8 @@ func TestReorder(t *testing.T) {
 // heldBack: a rollout or a pause lets children keep their former specs, or a supervisor gave up and
 // starts again with any Edit.
 func (w *walk) heldBack() bool {
-	held := w.tree.rollout.isActive()
-	w.tree.root.walk(func(n *node) { held = held || n.previousSpec() != nil || n.parent != nil && n.hasGivenUp() })
+	held := w.tree.updates.rollout.isActive()
+	w.tree.nodes.root.walk(func(n *node) { held = held || n.previousSpec() != nil || n.parent != nil && n.hasGivenUp() })
 	return held
 }
 
@@ -88,7 +88,7 @@ func (w *walk) permute(rt *rapid.T) {
 func (w *walk) crashInOrder(rt *rapid.T) (tried int) {
 	w.Helper()
 	var running []*node
-	w.tree.root.walk(func(n *node) {
+	w.tree.nodes.root.walk(func(n *node) {
 		if n.isWorker() && n.life.Phase == tree.PhaseRunning && n.spec.RestartType == tree.Permanent && n.spec.Exits == nil && n.spec.OnExhausted == nil && n.parent.strategy == tree.RestForOne && n.parent.down == "" {
 			running = append(running, n)
 		}
@@ -118,7 +118,7 @@ func (w *walk) crashInOrder(rt *rapid.T) (tried int) {
 	}
 	for _, c := range siblings[i:] {
 		path := n.parent.path + "/" + c.ID
-		if y := w.tree.byPath[path]; y.isWorker() && y.life.Phase == tree.PhaseRunning {
+		if y := w.tree.nodes.byPath[path]; y.isWorker() && y.life.Phase == tree.PhaseRunning {
 			w.Fatalf("%s crashed, and %s, started after it, runs on", n.path, path)
 		}
 	}

@@ -3,18 +3,19 @@ package core
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/tree"
 )
 
 // onReset empties the restart windows at and below a path. It does not change loans and tallies;
 // disconnected.go explains why no restart limit is exceeded.
-func (t *Tree) onReset(in tree.Reset) error {
-	n, err := t.findInSpec(in.Path)
+func (op *operator) onReset(in tree.Reset) error {
+	n, err := op.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if err := t.validateOperatorChange(in.Why); err != nil {
+	if err := op.nodes.validateOperatorChange(in.Why); err != nil {
 		return err
 	}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(describeRequester(in.By, in.Why))}
@@ -23,31 +24,31 @@ func (t *Tree) onReset(in tree.Reset) error {
 		if x.parent == nil {
 			return
 		}
-		if b := t.budgetNow(x); b.Used > 0 || x.life.Crashes > 0 {
+		if b := x.budgetNow(op.at.Time); b.Used > 0 || x.life.Crashes > 0 {
 			spent[x] = b
 		}
 	})
-	n.walk(t.resetRestartCounts)
+	n.walk(op.resetRestartCounts)
 	if _, told := spent[n]; !told {
-		spent[n] = t.budgetNow(n)
+		spent[n] = n.budgetNow(op.at.Time)
 	}
 	for _, x := range slices.SortedFunc(maps.Keys(spent), compareStartOrder) {
-		t.storeDecision(x, tree.Decision{
-			Stamp: t.at, Path: x.path, Verdict: tree.VerdictReset, Epoch: x.life.Epoch, Node: x.life.Node,
-			Cause: cause, Before: spent[x], After: x.restartBudget(), Sentence: string(t.describeReset(x, x == n)),
+		op.journal.storeDecision(x, tree.Decision{
+			Stamp: op.at, Path: x.path, Verdict: tree.VerdictReset, Epoch: x.life.Epoch, Node: x.life.Node,
+			Cause: cause, Before: spent[x], After: x.restartBudget(), Sentence: string(x.describeReset(x == n)),
 		})
 	}
 	return nil
 }
 
 // budgetNow is like restartBudget, but leaves out the restarts that have expired by now.
-func (t *Tree) budgetNow(x *node) tree.Budget {
+func (x *node) budgetNow(now time.Duration) tree.Budget {
 	b := x.restartBudget()
 	if x.parent == nil {
 		return b
 	}
 	for _, at := range x.restartWindow() {
-		if at < t.at.Time-b.Period {
+		if at < now-b.Period {
 			b.Used--
 		}
 	}
@@ -56,10 +57,10 @@ func (t *Tree) budgetNow(x *node) tree.Budget {
 
 // resetRestartCounts empties the window that x's restarts are added to, and x's count of crashes in a
 // row.
-func (t *Tree) resetRestartCounts(x *node) {
-	t.markChanged(x)
-	if !t.waitsForRetry(x) {
-		t.setRetry(x, nil)
+func (op *operator) resetRestartCounts(x *node) {
+	op.changes.markChanged(x)
+	if !op.retries.waitsForRetry(x) {
+		op.retries.setRetry(x, nil)
 	}
 	if x.parent == nil {
 		return
@@ -67,24 +68,12 @@ func (t *Tree) resetRestartCounts(x *node) {
 	*x.mutableWindow() = nil
 	if l := x.life; l.Crashes > 0 {
 		l.Crashes = 0
-		t.setLife(x, l)
+		op.lives.setLife(x, l)
 	}
-}
-
-// validateOperatorChange returns an error if the tree is being deleted, or if the operator's reason is
-// too long.
-func (t *Tree) validateOperatorChange(why string) error {
-	switch {
-	case t.deleting:
-		return refusalError("deleting", text(t.spec.Name))
-	case len(why) > tree.MaxWhy:
-		return refusalError("long-reason", numberText(len(why)), numberText(tree.MaxWhy))
-	}
-	return nil
 }
 
 // describeReset returns the message for the reset of x.
-func (t *Tree) describeReset(x *node, namedByOperator bool) text {
+func (x *node) describeReset(namedByOperator bool) text {
 	id, with, held, still := "reset", text(""), text(""), text("")
 	switch {
 	case x.parent == nil:
@@ -95,7 +84,7 @@ func (t *Tree) describeReset(x *node, namedByOperator bool) text {
 	if x.restartBudget().Held > 0 {
 		held = newMessage("reset.held")
 	}
-	if phase, at := t.findDownPath(x); namedByOperator && phase != "" {
+	if phase, at := x.findDownPath(); namedByOperator && phase != "" {
 		still = newMessage("reset.still", text(at), text(phase))
 	}
 	return newMessage(id, with, held, still)
@@ -104,7 +93,7 @@ func (t *Tree) describeReset(x *node, namedByOperator bool) text {
 // findDownPath checks whether x has failed or was stopped, alone or with a supervisor above, so that it
 // will not run without an operator. If so, it returns that phase and the path that the operator must
 // start.
-func (t *Tree) findDownPath(x *node) (phase tree.Phase, path string) {
+func (x *node) findDownPath() (phase tree.Phase, path string) {
 	p := x.life.phaseAfterStop()
 	if x.isWorker() && (p == tree.PhaseFailed || p == tree.PhaseStopped) {
 		phase, path = p, x.path

@@ -10,10 +10,10 @@ import (
 func (r *rig) wasReset(path string) bool {
 	r.Helper()
 	in, reset := r.last.(tree.Reset)
-	if !reset || r.tree.byPath[in.Path] == nil {
+	if !reset || r.tree.nodes.byPath[in.Path] == nil {
 		return false
 	}
-	n, of := r.tree.byPath[path], r.tree.byPath[in.Path]
+	n, of := r.tree.nodes.byPath[path], r.tree.nodes.byPath[in.Path]
 	shared := of.parent != nil && of.parent.policy.Shared() && path == of.parent.path
 	return underPath(path, in.Path) && n.parent != nil || shared
 }
@@ -22,7 +22,7 @@ func (r *rig) wasReset(path string) bool {
 // and no crashes are in a row; every decision is a reset, and says who asked and why.
 func (r *rig) forgotten(in tree.Reset, ds []tree.Decision, held map[string]int) {
 	r.Helper()
-	for path, n := range r.tree.byPath {
+	for path, n := range r.tree.nodes.byPath {
 		if n.parent == nil {
 			continue
 		}
@@ -47,7 +47,7 @@ func (r *rig) forgotten(in tree.Reset, ds []tree.Decision, held map[string]int) 
 // heldBack returns how many restarts each budget has reserved.
 func heldBack(t *Tree) map[string]int {
 	held := make(map[string]int)
-	for path, n := range t.byPath {
+	for path, n := range t.nodes.byPath {
 		held[path] = n.restartBudget().Held
 	}
 	return held

@@ -16,6 +16,13 @@ import (
 // uses, and proposes a Retry when one of them serves again. It also watches the children that the child
 // starts after. A server may be up before it accepts requests, so such an early retry does not lengthen the wait if it fails.
 
+// retries keeps the series of retries. The latest retry of a child is in its restartState.
+type retries struct {
+	*basics
+
+	retrying map[*node]bool // the children that have a series; derived
+}
+
 // useSlack is how long before a failure a used child may have come up, and still count as news for the child that
 // failed. That child may have tried to connect a moment too early.
 const useSlack = 10 * time.Second
@@ -38,21 +45,21 @@ func (r *retry) isEarly() bool { return r != nil && r.Planned != 0 }
 
 func (n *node) latestRetry() *retry { return n.readRestartState().retry }
 
-func (t *Tree) setRetry(n *node, r *retry) {
+func (rt *retries) setRetry(n *node, r *retry) {
 	if r == n.latestRetry() {
 		return
 	}
 	n.mutableRestartState().retry = r
-	setMember(&t.retrying, n, r != nil)
-	t.markChanged(n)
+	setMember(&rt.retrying, n, r != nil)
+	rt.changes.markChanged(n)
 }
 
 // forgetRetry drops the retry of a child that leaves the spec, without marking it as changed.
-func (t *Tree) forgetRetry(n *node) {
+func (rt *retries) forgetRetry(n *node) {
 	if n.restarts != nil {
 		n.restarts.retry = nil
 	}
-	delete(t.retrying, n)
+	delete(rt.retrying, n)
 }
 
 // isRetryingAt reports whether a failure of n at the time now belongs to a series of retries. To end the series, a
@@ -79,25 +86,25 @@ func (n *node) retryDelayAt(now, first, longest time.Duration) time.Duration {
 }
 
 // continuesRetries reports whether the failure of n belongs to a series of retries, and ends the series otherwise.
-func (t *Tree) continuesRetries(n *node, longest time.Duration) bool {
-	if !n.isRetryingAt(t.at.Time, longest) {
-		t.setRetry(n, nil)
+func (rt *retries) continuesRetries(n *node, longest time.Duration) bool {
+	if !n.isRetryingAt(rt.at.Time, longest) {
+		rt.setRetry(n, nil)
 	}
 	return n.latestRetry() != nil
 }
 
 // planRetry returns how long n waits for its next retry, and notes that retry if the delays grow.
-func (t *Tree) planRetry(n *node, first, longest time.Duration) time.Duration {
-	wait := n.retryDelayAt(t.at.Time, first, longest)
-	next := retry{At: t.at.Time + wait, Delay: wait, UpAfter: max(0, t.at.Time-useSlack)}
-	if t.continuesRetries(n, longest) {
-		next.UpAfter = max(next.UpAfter, min(n.latestRetry().At, t.at.Time))
+func (rt *retries) planRetry(n *node, first, longest time.Duration) time.Duration {
+	wait := n.retryDelayAt(rt.at.Time, first, longest)
+	next := retry{At: rt.at.Time + wait, Delay: wait, UpAfter: max(0, rt.at.Time-useSlack)}
+	if rt.continuesRetries(n, longest) {
+		next.UpAfter = max(next.UpAfter, min(n.latestRetry().At, rt.at.Time))
 	}
 	if latest := n.latestRetry(); latest.isEarly() {
 		next.Delay = latest.Delay // the delay doubles only if the planned retry fails too
 	}
 	if longest > 0 {
-		t.setRetry(n, &next)
+		rt.setRetry(n, &next)
 	}
 	return wait
 }
@@ -111,13 +118,13 @@ func (n *node) longestRetryDelay() time.Duration {
 }
 
 // waitsForRetry reports whether n has a retry planned, and none of its workers has been started for it yet.
-func (t *Tree) waitsForRetry(n *node) bool {
+func (rt *retries) waitsForRetry(n *node) bool {
 	r := n.latestRetry()
 	switch {
 	case r == nil || n.effectivePause() != nil:
 		return false
-	case n == t.root:
-		return t.failed
+	case n == rt.nodes.root:
+		return rt.nodes.failed
 	}
 	return slices.ContainsFunc(n.workersInSubtree(), func(w *node) bool { return w.isDelayedFor(r) })
 }
@@ -130,15 +137,15 @@ func (n *node) isDelayedFor(r *retry) bool {
 
 // Retrying lists the children, and the tree itself, that wait for a retry with a growing delay, in start order.
 func (t *Tree) Retrying() (all []tree.Retrying) {
-	for _, n := range slices.SortedFunc(maps.Keys(t.retrying), compareStartOrder) {
-		if !t.waitsForRetry(n) {
+	for _, n := range slices.SortedFunc(maps.Keys(t.retries.retrying), compareStartOrder) {
+		if !t.retries.waitsForRetry(n) {
 			continue
 		}
 		r := tree.Retrying{Path: n.path, At: n.latestRetry().At, UpAfter: n.latestRetry().UpAfter}
 		for _, w := range n.workersInSubtree() {
 			r.Uses = append(r.Uses, w.spec.Program.Used()...)
 		}
-		r.Uses = append(r.Uses, t.listServersBefore(n)...)
+		r.Uses = append(r.Uses, t.startOrder.listServersBefore(n)...)
 		slices.Sort(r.Uses)
 		r.Uses = slices.Compact(r.Uses)
 		all = append(all, r)
@@ -148,19 +155,19 @@ func (t *Tree) Retrying() (all []tree.Retrying) {
 
 // listServersBefore returns the paths of the children that n starts after, directly or not. It leaves out migrations, which
 // serve nobody while they run. The children below a supervisor start only after each other, so it has no such servers.
-func (t *Tree) listServersBefore(n *node) (paths []string) {
+func (so *startOrder) listServersBefore(n *node) (paths []string) {
 	if n.parent == nil {
 		return nil
 	}
 	todo := []*node{n.childInSpec()}
 	for i := 0; i < min(len(todo), maxPredecessors); i++ {
 		for _, on := range todo[i].startConditions() {
-			sibling := t.siblingOf(todo[i], on.ID)
+			sibling := so.nodes.siblingOf(todo[i], on.ID)
 			if sibling == nil || slices.Contains(todo, sibling) {
 				continue
 			}
 			todo = append(todo, sibling)
-			if !t.startOrder.finishers[sibling] {
+			if !so.finishers[sibling] {
 				paths = append(paths, sibling.path)
 			}
 		}
@@ -179,27 +186,27 @@ func (n *node) plannedRetryTime() time.Duration {
 }
 
 // onRetry starts a child that waits for a retry at once.
-func (t *Tree) onRetry(in tree.Retry) error {
-	n := t.byPath[in.Path]
-	if n == nil || !t.waitsForRetry(n) || n.latestRetry().At <= t.at.Time {
+func (sv *supervision) onRetry(in tree.Retry) error {
+	n := sv.nodes.byPath[in.Path]
+	if n == nil || !sv.retries.waitsForRetry(n) || n.latestRetry().At <= sv.at.Time {
 		return tree.ErrStale
 	}
-	early := retry{At: t.at.Time, Delay: n.latestRetry().Delay, UpAfter: t.at.Time, Planned: n.plannedRetryTime()}
-	t.setRetry(n, &early)
+	early := retry{At: sv.at.Time, Delay: n.latestRetry().Delay, UpAfter: sv.at.Time, Planned: n.plannedRetryTime()}
+	sv.retries.setRetry(n, &early)
 	cause := tree.Cause{Kind: tree.CauseRetry, Detail: string(newMessage("retry.used", plainText(in.Use)))}
-	if n == t.root {
-		t.failed = false
-		t.startSubtree(n, false, cause)
+	if n == sv.nodes.root {
+		sv.nodes.failed = false
+		sv.startSubtree(n, false, cause)
 		return nil
 	}
 	r := startOptions{stay: true, reason: string(tree.CauseRetry)}
 	if n.isWorker() {
-		t.startNextLife(n, r)
-		t.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
+		sv.lives.startNextLife(n, r)
+		sv.journal.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
 	} else {
-		t.restartSupervisor(n, r, cause)
+		sv.restartSupervisor(n, r, cause)
 	}
-	t.restartSiblings(n)
+	sv.restartSiblings(n)
 	return nil
 }
 

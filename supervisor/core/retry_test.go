@@ -67,6 +67,6 @@ func TestNewRetryMaxStartsNoChildThatHasEnded(t *testing.T) {
 		p := newPlayerAt(t, level, fmt.Sprintf(spec, "5m"), "boot nodes=(n1)", "crash t/a says=fail", "crash t/s/c", "settle")
 		p.edit(fmt.Sprintf(spec, "30s"))
 		p.play("settle")
-		p.expect(want, p.tree.byPath["t/a"].life.Phase, p.tree.byPath["t/s/c"].life.Phase)
+		p.expect(want, p.tree.nodes.byPath["t/a"].life.Phase, p.tree.nodes.byPath["t/s/c"].life.Phase)
 	}
 }

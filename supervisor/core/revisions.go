@@ -10,38 +10,37 @@ import (
 
 // revisionOf returns the revision that the worker n runs or will start with. A worker that an Edit did not change runs
 // the newest revision. The result is 0 if no revisions are kept, and for a worker that is leaving.
-func (t *Tree) revisionOf(n *node) int {
+func (rv *revisions) revisionOf(n *node) int {
 	switch {
-	case t.host != "" || n.parent == nil:
+	case rv.host != "" || n.parent == nil:
 		return 0
 	case n.nextSpec != nil:
-		return cmp.Or(int(n.previousRevision), t.edits) // a stored rollout may lack the number
+		return cmp.Or(int(n.previousRevision), rv.edits) // a stored rollout may lack the number
 	}
-	return t.currentNumber()
+	return rv.currentNumber()
 }
 
 // keepProvenRevision gives the new instance n the revision from before the rollout. n then waits for
 // its update like the other instances, so adding instances does not spread a change that may fail (P24).
 func (e *edit) keepProvenRevision(n *node) {
-	t := e.t
-	if t.oldRulesLackTurns() {
+	if e.oldRulesLackTurns() {
 		return
 	}
-	if e.triesUpdate || n.instanceParentPath() == "" || !t.isInRollout(n) || t.rollout.Base == nil {
+	if e.triesUpdate || n.instanceParentPath() == "" || !e.updates.isInRollout(n) || e.updates.rollout.Base == nil {
 		return
 	}
-	if t.isProvenFor(n) || !e.hasProvenRevision(n) {
+	if e.updates.isProvenFor(n) || !e.hasProvenRevision(n) {
 		return
 	}
-	if t.hasOldForm(n) {
-		n.keepPreviousSpec(former{n.spec.Program, n.spec.Placement, n.exclusive, t.rollout.BaseRevision})
+	if e.compose.hasOldForm(n) {
+		n.keepPreviousSpec(former{n.spec.Program, n.spec.Placement, n.exclusive, e.updates.rollout.BaseRevision})
 		return
 	}
 	if e.provenSpec == nil {
-		e.provenSpec = new(t.currentShape().Outline(*t.rollout.Base))
+		e.provenSpec = new(e.pools.currentShape().Outline(*e.updates.rollout.Base))
 	}
 	set, exclusive := childAt(*e.provenSpec, n.parent.path)
-	if t.hasDeployRules() && (set == nil || !set.Many() || t.isCorrecting()) {
+	if e.compose.hasDeployRules() && (set == nil || !set.Many() || e.compose.isCorrecting()) {
 		n.joinWaitingInstances()
 		return
 	}
@@ -49,10 +48,10 @@ func (e *edit) keepProvenRevision(n *node) {
 		return
 	}
 	proven := &set.Children[0]
-	if t.sameProgram(proven.Program, n.spec.Program) {
+	if e.sameProgram(proven.Program, n.spec.Program) {
 		return
 	}
-	previous := former{Program: proven.Program, Placement: proven.Placement, Exclusive: exclusive, Revision: t.rollout.BaseRevision}
+	previous := former{Program: proven.Program, Placement: proven.Placement, Exclusive: exclusive, Revision: e.updates.rollout.BaseRevision}
 	if n.home != "" || set.EachNode { // only the newest placement is known to fit its node
 		previous.Placement = n.spec.Placement
 	}
@@ -72,14 +71,14 @@ func (n *node) joinWaitingInstances() {
 }
 
 // continuesRollout reports whether next still asks for a change that the active rollout has not finished.
-func (t *Tree) continuesRollout(next tree.Spec) bool {
-	outline := t.currentShape().Outline(next)
+func (tr *trials) continuesRollout(next tree.Spec) bool {
+	outline := tr.pools.currentShape().Outline(next)
 	seen := make(map[string]bool)
-	for _, w := range t.rolloutGroups {
+	for _, w := range tr.updates.groups {
 		for _, workers := range [][]*node{w.waiting, w.updating} {
 			for _, n := range workers {
 				path := n.pathInSpec()
-				if !seen[path] && t.hasSameWorker(outline, path, cmp.Or(t.specAfterUpdate(n), n.spec)) {
+				if !seen[path] && tr.hasSameWorker(outline, path, cmp.Or(tr.pools.specAfterUpdate(n), n.spec)) {
 					return true
 				}
 				seen[path] = true
@@ -90,10 +89,10 @@ func (t *Tree) continuesRollout(next tree.Spec) bool {
 }
 
 // hasSameWorker reports whether the child at path in an outline has the program and the placement of want.
-func (t *Tree) hasSameWorker(outline tree.Spec, path string, want *tree.ChildSpec) bool {
+func (env *stepEnv) hasSameWorker(outline tree.Spec, path string, want *tree.ChildSpec) bool {
 	c, _ := childAt(outline, path)
 	if c != nil && c.Many() {
 		c = &c.Children[0]
 	}
-	return c != nil && c.Program != nil && t.sameProgram(want.Program, c.Program) && samePlacement(want, c)
+	return c != nil && c.Program != nil && env.sameProgram(want.Program, c.Program) && samePlacement(want, c)
 }

@@ -179,7 +179,7 @@ func (r *rig) refresh() {
 // batches are the counts of lives that end, by batch and path.
 func batches(t *Tree) map[string]int {
 	counts := make(map[string]int)
-	for b, n := range t.stopping {
+	for b, n := range t.queue.stopping {
 		counts[fmt.Sprintf("%v under %s", b.epoch, b.under.path)] = n
 	}
 	return counts
@@ -190,7 +190,7 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	r.Helper()
 	r.index++
 	r.last = in
-	if nodes, ok := in.(tree.Nodes); ok && r.tree.FollowsNodes() && !r.tree.deleting {
+	if nodes, ok := in.(tree.Nodes); ok && r.tree.FollowsNodes() && !r.tree.nodes.deleting {
 		r.members = nodes.Members
 	}
 	if word, ok := in.(tree.LastWord); ok {
@@ -287,7 +287,7 @@ func (r *rig) forgetCounts(in tree.Input) {
 	if !ok || !lost.Restarted {
 		return
 	}
-	for _, n := range r.tree.workersOnHost(lost.Node) {
+	for _, n := range r.tree.hosts.workersOnHost(lost.Node) {
 		delete(r.counts, tree.Ref{Path: n.path, Epoch: n.life.Epoch})
 	}
 }
@@ -313,8 +313,8 @@ func (r *rig) checkLeased(before map[tree.Ref]string, in tree.Input) {
 	for _, host := range after {
 		perNode[host]++
 	}
-	if !maps.Equal(perNode, r.tree.leased) {
-		r.Fatalf("exclusive lives counted %v, there are %v", r.tree.leased, perNode)
+	if !maps.Equal(perNode, r.tree.hosts.leased) {
+		r.Fatalf("exclusive lives counted %v, there are %v", r.tree.hosts.leased, perNode)
 	}
 	for ref, host := range before {
 		if now, still := after[ref]; still {
@@ -353,8 +353,8 @@ type view struct {
 }
 
 func views(t *Tree) map[string]view {
-	all := make(map[string]view, len(t.byPath))
-	for path, n := range t.byPath {
+	all := make(map[string]view, len(t.nodes.byPath))
+	for path, n := range t.nodes.byPath {
 		var v view
 		v.status, _ = t.Child(path)
 		if n.parent != nil && n.parent.policy.Shared() {
@@ -410,7 +410,7 @@ func (r *rig) checkDecisions(ds []tree.Decision, at tree.Stamp) {
 		r.checkWord(d)
 	}
 	_, edited := r.last.(tree.Edit)
-	for path, n := range r.tree.byPath {
+	for path, n := range r.tree.nodes.byPath {
 		for account, window := range map[string][]time.Duration{path: n.readRestartState().window, path + shares: n.readRestartState().shared} {
 			if window == nil || edited || r.wasReset(path) { // an edit may change what counts together
 				r.charges[account] = slices.Clone(window)
@@ -424,7 +424,7 @@ const shares = "/*"
 
 // account names what the restarts of a path are charged to.
 func (r *rig) account(path string) string {
-	if n := r.tree.byPath[path]; n.parent != nil && n.parent.policy.Shared() {
+	if n := r.tree.nodes.byPath[path]; n.parent != nil && n.parent.policy.Shared() {
 		return n.parent.path + shares
 	}
 	return path
@@ -471,7 +471,7 @@ func (r *rig) checkCharge(d tree.Decision) {
 // restart that waits for room in the window is counted at its own time, and must not exceed the limit then (P3).
 func (r *rig) checkUncounted(d tree.Decision) bool {
 	r.Helper()
-	n := r.tree.byPath[d.Path]
+	n := r.tree.nodes.byPath[d.Path]
 	switch {
 	case d.Verdict == tree.VerdictEscalate && d.Cause.Kind != tree.CauseFatal && d.Before.Used < d.Before.Max:
 		r.Fatalf("%s escalates because of reserved restarts (P10): %+v", d.Path, d)
@@ -497,7 +497,7 @@ func (r *rig) checkUncounted(d tree.Decision) bool {
 
 // byItsRule reports whether a failure was answered by on_exhausted of the child.
 func (r *rig) byItsRule(d tree.Decision) bool {
-	n := r.tree.byPath[d.Path]
+	n := r.tree.nodes.byPath[d.Path]
 	ends := slices.Contains([]tree.Verdict{tree.VerdictRestart, tree.VerdictMove, tree.VerdictFail, tree.VerdictShutdown}, d.Verdict)
 	return ends && d.Cause.Kind == tree.CauseCrash && n.spec != nil && n.spec.OnExhausted != nil
 }
@@ -530,7 +530,7 @@ func (r *rig) checkMerged(d tree.Decision, ev tree.ChildEvent) {
 	slices.Sort(window)
 	window = window[max(0, len(window)-d.Before.Max):]
 	r.charges[account] = window
-	if got := r.tree.byPath[d.Path].restartWindow(); !slices.Equal(got, window) || d.After.Used != len(window) {
+	if got := r.tree.nodes.byPath[d.Path].restartWindow(); !slices.Equal(got, window) || d.After.Used != len(window) {
 		r.Fatalf("%s: the window is %v, should be %v: %+v", d.Path, got, window, d)
 	}
 }
@@ -542,27 +542,27 @@ func (r *rig) checkTree() {
 	t := r.tree
 	counts := recounted(t)
 	onNode := make(map[string][]string)
-	for path, n := range t.byPath {
+	for path, n := range t.nodes.byPath {
 		if n.path != path {
 			r.Fatalf("%s is filed under %s", n.path, path)
 		}
 	}
 	for _, n := range everyone(t) {
 		path := n.path
-		if isLeaving := n.parent == nil && n != t.root && t.byPath[path] == n; isLeaving != t.leaving[n] || len(t.leaving) != len(t.byPath)-t.size {
-			r.Fatalf("%s is leaving: %v; the index has %d of %d", path, isLeaving, len(t.leaving), len(t.byPath)-t.size)
+		if isLeaving := n.parent == nil && n != t.nodes.root && t.nodes.byPath[path] == n; isLeaving != t.nodes.leaving[n] || len(t.nodes.leaving) != len(t.nodes.byPath)-t.nodes.size {
+			r.Fatalf("%s is leaving: %v; the index has %d of %d", path, isLeaving, len(t.nodes.leaving), len(t.nodes.byPath)-t.nodes.size)
 		}
-		if n.parent == nil && n != t.root && n.life.Phase != tree.PhaseStopping {
+		if n.parent == nil && n != t.nodes.root && n.life.Phase != tree.PhaseStopping {
 			r.Fatalf("%s left the tree, has no life that ends and is still there", path)
 		}
-		if c := counts[n]; (n == t.root || n.parent != nil) && c != [3]int{n.unsettled, n.ending, n.notUp} {
+		if c := counts[n]; (n == t.nodes.root || n.parent != nil) && c != [3]int{n.unsettled, n.ending, n.notUp} {
 			r.Fatalf("%s counts %d unsettled, %d ending and %d amiss; a recount gives %v", path, n.unsettled, n.ending, n.notUp, c)
 		}
 		if n.isWorker() {
 			r.checkLife(n)
 		}
-		if (len(n.readRestartState().loans) > 0) != t.reserving[n] || len(n.readRestartState().tallies) > maxTallies || len(n.readRestartState().window) > tree.MaxRestarts {
-			r.Fatalf("%s: %d loans, in the list: %v; %d tallies; %d charges", path, len(n.readRestartState().loans), t.reserving[n], len(n.readRestartState().tallies), len(n.readRestartState().window))
+		if (len(n.readRestartState().loans) > 0) != t.reservations.reserving[n] || len(n.readRestartState().tallies) > maxTallies || len(n.readRestartState().window) > tree.MaxRestarts {
+			r.Fatalf("%s: %d loans, in the list: %v; %d tallies; %d charges", path, len(n.readRestartState().loans), t.reservations.reserving[n], len(n.readRestartState().tallies), len(n.readRestartState().window))
 		}
 		if n.life.Node != "" {
 			onNode[n.life.Node] = append(onNode[n.life.Node], path)
@@ -574,14 +574,14 @@ func (r *rig) checkTree() {
 
 // everyone lists all nodes, those included whose path belongs to a supervisor now.
 func everyone(t *Tree) []*node {
-	return slices.Concat(slices.Collect(maps.Values(t.byPath)), slices.Collect(maps.Values(t.outgoing)))
+	return slices.Concat(slices.Collect(maps.Values(t.nodes.byPath)), slices.Collect(maps.Values(t.nodes.outgoing)))
 }
 
 // recounted counts, for every node, the unsettled and the ending workers below, and those
 // that are amiss: stopped, or failed though somebody would restart them.
 func recounted(t *Tree) map[*node][3]int {
 	counts := make(map[*node][3]int)
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if !n.isWorker() {
 			return
 		}
@@ -615,20 +615,20 @@ func (r *rig) checkLife(n *node) {
 	if l.Phase == phaseRemoved {
 		r.Fatalf("%s was removed and is still there", n.path)
 	}
-	if runs := l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Released || l.Kept != nil; n.nextSpec != nil && !r.tree.isInRollout(n) && (!runs || n.effectivePause() == nil) {
+	if runs := l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Released || l.Kept != nil; n.nextSpec != nil && !r.tree.updates.isInRollout(n) && (!runs || n.effectivePause() == nil) {
 		r.Fatalf("%s is %s, has no place in a rollout, and keeps its former spec", n.path, l.Phase)
 	}
-	filed := slices.Concat(slices.Collect(maps.Values(r.tree.blocked))...)
-	if n.awaitsOrder() && !slices.Contains(append(filed, r.tree.orderQueue...), n) || len(filed) != r.tree.blockedEntries {
-		r.Fatalf("%s waits: %v; %d are filed as blocked, %d counted", n.path, n.awaitsOrder(), len(filed), r.tree.blockedEntries)
+	filed := slices.Concat(slices.Collect(maps.Values(r.tree.queue.blocked))...)
+	if n.awaitsOrder() && !slices.Contains(append(filed, r.tree.queue.due...), n) || len(filed) != r.tree.queue.blockedEntries {
+		r.Fatalf("%s waits: %v; %d are filed as blocked, %d counted", n.path, n.awaitsOrder(), len(filed), r.tree.queue.blockedEntries)
 	}
 }
 
 func (r *rig) checkIndexes(onNode map[string][]string) {
 	r.Helper()
 	t := r.tree
-	if len(onNode) != len(t.onNode) {
-		r.Fatalf("the index of nodes has %d, a recount %d", len(t.onNode), len(onNode))
+	if len(onNode) != len(t.hosts.onNode) {
+		r.Fatalf("the index of nodes has %d, a recount %d", len(t.hosts.onNode), len(onNode))
 	}
 	ordered := make(map[string]string)
 	for _, host := range slices.Sorted(maps.Keys(onNode)) {

@@ -221,43 +221,6 @@ func (n *node) previousSpec() *former {
 	return &former{n.spec.Program, n.spec.Placement, n.exclusive, int(n.previousRevision)}
 }
 
-// collectRolloutGroups recomputes t.rolloutGroups and t.queuedUpdates from the children that wait for an
-// update or are being updated.
-func (t *Tree) collectRolloutGroups() {
-	r := t.rollout
-	t.rolloutGroups, t.queuedUpdates = nil, 0
-	of := make(map[*node]*rolloutGroup)
-	t.root.walk(func(n *node) {
-		g := r.policyOwner(n)
-		if n.nextSpec == nil && n.watch == nil || g == nil { // without a policy, only a pause makes n keep its previous spec
-			return
-		}
-		w := of[g]
-		if w == nil {
-			w = &rolloutGroup{supervisor: g, policy: r.Policies[g.path]}
-			of[g] = w
-			t.rolloutGroups = append(t.rolloutGroups, w)
-		}
-		if n.watch != nil {
-			w.updating = append(w.updating, n)
-		} else {
-			w.waiting = append(w.waiting, n)
-			t.queuedUpdates += boolToInt(!t.isExtra(n))
-		}
-	})
-	slices.SortFunc(t.rolloutGroups, func(a, b *rolloutGroup) int { return compareStartOrder(a.supervisor, b.supervisor) })
-}
-
-// countUpdating returns the number of workers that are being updated, without extra instances.
-func (t *Tree) countUpdating() (count int) {
-	for _, w := range t.rolloutGroups {
-		for _, n := range w.updating {
-			count += boolToInt(!t.isExtra(n))
-		}
-	}
-	return count
-}
-
 // countOnTrial returns the number of workers in the group that count against Parallel.
 func (w *rolloutGroup) countOnTrial() (count int) {
 	for _, n := range w.updating {
@@ -272,18 +235,8 @@ func (n *node) takesPlaceOnTrial() bool {
 	return !n.watch.New && !n.hasDownAncestor() && !n.hasHeldStart()
 }
 
-// rolloutGroupOf returns the group of n, which waits for its update or is being updated.
-func (t *Tree) rolloutGroupOf(n *node) *rolloutGroup {
-	owner := t.rollout.policyOwner(n)
-	return t.rolloutGroups[slices.IndexFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return w.supervisor == owner })]
-}
-
 // hasUpdatesLeft reports whether a child is being updated, or waits for its update or its new form.
-func (t *Tree) hasUpdatesLeft() bool { return len(t.rolloutGroups)+len(t.compose.OldForms) > 0 }
-
-func (t *Tree) dropFinishedGroups() {
-	t.rolloutGroups = slices.DeleteFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return len(w.waiting)+len(w.updating) == 0 })
-}
+func (cp *composeProject) hasUpdatesLeft() bool { return len(cp.updates.groups)+len(cp.OldForms) > 0 }
 
 // isUpdateBlocked reports whether the rollout must leave n alone, because a supervisor above does
 // not run or because of a pause.
@@ -309,45 +262,45 @@ func (n *node) needsNoUpdateCheck() bool {
 // rolloutGroupIfUpdating returns the rollout group of n if n is being updated, so that an end of n now fails the
 // update. Otherwise it returns nil. If n has already passed its trial, it completes n's update and
 // returns nil.
-func (t *Tree) rolloutGroupIfUpdating(n *node) *rolloutGroup {
-	r := t.rollout
+func (ur *updater) rolloutGroupIfUpdating(n *node) *rolloutGroup {
+	r := ur.updates.rollout
 	if n.watch == nil || !r.isProgressing() && !n.watch.OutlastsHalt {
 		return nil
 	}
-	w := t.rolloutGroupOf(n)
-	if r.isProgressing() && t.hasPassedTrial(n, w.policy) {
+	w := ur.updates.rolloutGroupOf(n)
+	if r.isProgressing() && ur.updates.hasPassedTrial(n, w.policy) {
 		w.updating = slices.DeleteFunc(w.updating, func(x *node) bool { return x == n })
-		t.markProven(n)
-		t.completeChildUpdate(n)
+		ur.updates.markProven(n)
+		ur.updates.completeChildUpdate(n)
 		return nil
 	}
-	t.endTrialIfPassed(n, w.policy)
-	if !t.canFailTrial(n) {
+	ur.updates.endTrialIfPassed(n, w.policy)
+	if !ur.trials.canFailTrial(n) {
 		return nil
 	}
 	return w
 }
 
 // onTrialFailed is like onUpdateFailed, unless the rollout goes on without n.
-func (t *Tree) onTrialFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOutput string) bool {
-	if !t.isFailureExcused(n) {
-		return t.onUpdateFailed(n, w, cause, lastOutput)
+func (ur *updater) onTrialFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOutput string) bool {
+	if !ur.trials.isFailureExcused(n) {
+		return ur.onUpdateFailed(n, w, cause, lastOutput)
 	}
-	t.leaveBehind(n, newMessage("left.failed", text(cause.Detail)))
+	ur.leaveBehind(n, newMessage("left.failed", text(cause.Detail)))
 	return false
 }
 
 // onUpdateFailed reverts or halts the rollout because n's update failed. lastOutput is the end of n's
 // output, if it is known. The result says whether n's failure has been handled too: a revert restarts n,
 // a halt does not.
-func (t *Tree) onUpdateFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOutput string) bool {
+func (ur *updater) onUpdateFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOutput string) bool {
 	why := newMessage("spoilt", text(n.path), text(cause.Detail))
-	if t.rollout.onlySecretsChanged() {
+	if ur.updates.rollout.onlySecretsChanged() {
 		why = newMessage("spoilt.secrets", text(n.path), text(cause.Detail))
 	}
 	reverts := w.policy.AutoRevert
-	if reverts && t.rollout.HasLateCrash {
-		if owner := t.findUpdatedVolumeOwner(); owner != nil {
+	if reverts && ur.updates.rollout.HasLateCrash {
+		if owner := ur.trials.findUpdatedVolumeOwner(); owner != nil {
 			reverts = false
 			cause.Detail = string(newMessage("halted.stuck", text(cause.Detail), newMessage("errors.volume", text(owner.path))))
 			why = newMessage("spoilt", text(n.path), text(cause.Detail))
@@ -357,59 +310,47 @@ func (t *Tree) onUpdateFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOu
 		why = newMessage("spoilt.wrote", why, plainText(lastOutput))
 	}
 	if reverts {
-		return t.revertRollout(n, cause, why)
+		return ur.revertRollout(n, cause, why)
 	}
-	t.haltRollout(cause, why)
+	ur.updates.haltRollout(cause, why)
 	return false
-}
-
-// haltRollout stops the rollout where it is. Children that are being updated stay in that state.
-func (t *Tree) haltRollout(cause tree.Cause, why text) {
-	r := t.rollout
-	r.Phase, r.Why = tree.RolloutHalted, t.textToStore(why)
-	for _, w := range t.rolloutGroups {
-		for _, n := range w.updating {
-			t.setOutlastsHalt(n, false)
-		}
-	}
-	t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage("halted", numberText(r.Done), numberText(r.Total), why))
 }
 
 // revertRollout gives the tree its previous spec back. n is the child that failed, or nil. It restarts
 // at once with the previous spec, and that restart does not count. If a revert is not possible,
 // revertRollout halts the rollout and returns false.
-func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
-	if t.rollout.onlySecretsChanged() {
-		t.haltRollout(cause, newMessage("halted.stuck", why, newMessage("secrets.gone")))
+func (ur *updater) revertRollout(n *node, cause tree.Cause, why text) bool {
+	if ur.updates.rollout.onlySecretsChanged() {
+		ur.updates.haltRollout(cause, newMessage("halted.stuck", why, newMessage("secrets.gone")))
 		return false
 	}
-	if t.isCorrecting() && cause.Kind != tree.CauseOperator && !t.isCorrectionWorthRollback(n) {
-		t.haltCorrection(cause, why)
+	if ur.compose.isCorrecting() && cause.Kind != tree.CauseOperator && !ur.trials.isCorrectionWorthRollback(n) {
+		ur.haltCorrection(cause, why)
 		return false
 	}
-	r, base := t.rollout, *t.rollout.Base
-	base.After = t.spec.After // After is not reverted: other trees may have come after this one since
-	sh := t.shapeForSpec(&base)
-	if err := t.validateEdit(base, sh); err != nil {
-		t.haltRollout(cause, newMessage("halted.stuck", why, message.Of(err)))
+	r, base := ur.updates.rollout, *ur.updates.rollout.Base
+	base.After = ur.nodes.spec.After // After is not reverted: other trees may have come after this one since
+	sh := ur.pools.shapeForSpec(&base)
+	if err := ur.editor.validateEdit(base, sh); err != nil {
+		ur.updates.haltRollout(cause, newMessage("halted.stuck", why, message.Of(err)))
 		return false
 	}
 	if n != nil && n.life.Phase == tree.PhasePending && n.life.Node != "" {
 		if c, _ := childAt(sh.Expand(base), n.path); c != nil && !samePlacement(c, n.spec) {
-			t.reserveRestarts(n, n.life.Node, false) // the node may restart the child itself
+			ur.reservations.reserveRestarts(n, n.life.Node, false) // the node may restart the child itself
 		}
 	}
-	t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage("reverts", why))
+	ur.journal.recordDecision(ur.nodes.root, tree.VerdictUpdate, cause, newMessage("reverts", why))
 	by := "auto_revert"
 	if n == nil && cause.Kind != tree.CauseUpdate {
 		by = cause.Detail
 	}
-	next := &rollout{Phase: tree.RolloutReverting, By: r.By, Why: t.textToStore(why), Policies: r.Policies, Stopped: r.Stopped}
-	t.recordFailing(next, &base)
-	t.forgetExtrasBeforeRevert()
-	restored := t.restoredRevision(r.BaseRevision)
-	t.saveVersionForRevert(&base, by, cause)
-	t.applySpec(base, restored, n, tree.Cause{Kind: tree.CauseRevert, Detail: string(why)}, next)
+	next := &rollout{Phase: tree.RolloutReverting, By: r.By, Why: ur.textToStore(why), Policies: r.Policies, Stopped: r.Stopped}
+	ur.trials.recordFailing(next, &base)
+	ur.forgetExtrasBeforeRevert()
+	restored := ur.revisions.restoredRevision(r.BaseRevision)
+	ur.saveVersionForRevert(&base, by, cause)
+	ur.applySpec(base, restored, n, tree.Cause{Kind: tree.CauseRevert, Detail: string(why)}, next)
 	return true
 }
 

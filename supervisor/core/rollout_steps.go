@@ -9,51 +9,73 @@ import (
 
 // This file starts a rollout, and takes it from one worker to the next. rollout.go has the rules.
 
+// updater handles the inputs that change the spec, the secrets or the instances, and drives the rollout that follows.
+type updater struct {
+	*basics
+	reservations *reservations
+	plans        *plans
+	revisions    *revisions
+	otherTrees   *otherTrees
+	startOrder   *startOrder
+	extras       *extraInstances
+	updates      *updates
+	compose      *composeProject
+	pools        *pools
+	waits        *deployWaits
+	trials       *trials
+	lives        *lives
+	editor       *editor
+	turns        turnTaker
+}
+
+// turnTaker is how updater calls turns, which in turn makes updater update the workers that it has chosen.
+type turnTaker interface{ takeTurns() }
+
 // waitsForRollout reports whether a changed child must wait for its turn in the rollout. A child that is
 // already being updated does not wait, so that no other child is down at the same time. Nor does a child whose
 // start is held, which has no run to keep.
 func (e *edit) waitsForRollout(n *node) bool {
-	needsTurn := !n.hasHeldStart() && (n.watch == nil || e.returnsToQueue(n)) || e.t.hasOldForm(n)
-	return needsTurn && !n.hasDownAncestor() && e.t.rollout.isActive() && e.t.rollout.policyOwner(n) != nil
+	needsTurn := !n.hasHeldStart() && (n.watch == nil || e.returnsToQueue(n)) || e.compose.hasOldForm(n)
+	return needsTurn && !n.hasDownAncestor() && e.updates.rollout.isActive() && e.updates.rollout.policyOwner(n) != nil
 }
 
 // startRollout starts the rollout for the children that wait for their update. If there are none, the
 // rollout is done.
-func (t *Tree) startRollout(cause tree.Cause, wasFailed bool) {
-	r := t.rollout
-	t.root.walk(func(n *node) {
-		t.forgetOldRestarts(n)
+func (ur *updater) startRollout(cause tree.Cause, wasFailed bool) {
+	r := ur.updates.rollout
+	ur.nodes.root.walk(func(n *node) {
+		ur.forgetOldRestarts(n)
 		if n.watch != nil && (wasFailed || r.policyOwner(n) == nil) {
 			n.watch = nil
 		}
 		if n.watch != nil {
-			n.watch = &watch{Since: t.at.Time, New: n.watch.New}
+			n.watch = &watch{Since: ur.at.Time, New: n.watch.New}
 		}
 	})
-	t.collectRolloutGroups()
-	t.adoptCanaries()
-	r.Total = r.Done + t.queuedUpdates + t.countUpdating()
+	ur.updates.collectRolloutGroups()
+	ur.updates.adoptCanaries()
+	r.Total = r.Done + ur.updates.queued + ur.updates.countUpdating()
 	switch {
-	case len(t.rolloutGroups) > 0 && r.Phase == tree.RolloutHalted:
-		t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage("update.still", numberText(r.Total-r.Done)))
-	case t.hasUpdatesLeft(), t.findAwaitedMigration() != nil:
+	case len(ur.updates.groups) > 0 && r.Phase == tree.RolloutHalted:
+		ur.journal.recordDecision(ur.nodes.root, tree.VerdictUpdate, cause, newMessage("update.still", numberText(r.Total-r.Done)))
+	case ur.compose.hasUpdatesLeft(), ur.waits.findAwaitedMigration() != nil:
 		if r.Phase == tree.RolloutUpdating && r.Total > 0 {
-			t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
+			ur.journal.recordDecision(ur.nodes.root, tree.VerdictUpdate, cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
 		}
-		t.advanceRollout()
+		ur.advanceRollout()
 	case r.Phase == tree.RolloutReverting:
-		t.completeRollout()
+		ur.updates.completeRollout()
 	default:
-		t.rollout = nil
+		ur.updates.rollout = nil
 	}
 	keeps := r.chooseMessageID("keeps", "keeps.secrets")
 	if r.Phase == tree.RolloutReverting {
 		keeps = "keeps.new"
 	}
-	for _, w := range t.rolloutGroups {
+	for _, w := range ur.updates.groups {
 		for _, n := range w.waiting {
-			if !t.isExtra(n) {
-				t.recordDecision(n, tree.VerdictWait, cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
+			if !ur.extras.isExtra(n) {
+				ur.journal.recordDecision(n, tree.VerdictWait, cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
 			}
 		}
 	}
@@ -65,65 +87,65 @@ func (n *node) minReadyAt(p tree.UpdatePolicy) time.Duration {
 }
 
 // hasRunMinReady reports whether n has been up and ready for at least MinReady.
-func (t *Tree) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
-	return t.servesOnTrial(n) && t.at.Time >= n.minReadyAt(p)
+func (so *startOrder) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
+	return so.servesOnTrial(n) && so.at.Time >= n.minReadyAt(p)
 }
 
 // nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It
 // returns false if the passing of time alone changes nothing.
-func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, bool) {
+func (tr *trials) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, bool) {
 	switch {
 	case n.isUpdateBlocked():
 		return 0, false
-	case t.needsNoTrial(n), t.isExcusedFromRollback(n), n.watch.Failed != "" && t.canFailTrial(n):
+	case tr.updates.needsNoTrial(n), tr.isExcusedFromRollback(n), n.watch.Failed != "" && tr.canFailTrial(n):
 		return 0, true
-	case t.servesOnTrial(n) && t.awaitsAnswers(n, p) && !n.watch.OutlastsHalt:
+	case tr.startOrder.servesOnTrial(n) && tr.updates.awaitsAnswers(n, p) && !n.watch.OutlastsHalt:
 		return n.answerDeadline(p), true
-	case t.servesOnTrial(n):
+	case tr.startOrder.servesOnTrial(n):
 		return n.minReadyAt(p), true
-	case t.isCorrectionPending() && t.isHeldUpByMigration(n):
+	case tr.compose.isCorrectionPending() && tr.compose.isHeldUpByMigration(n):
 		return 0, false
 	}
-	return n.watch.Since + p.Deadline, t.canFailTrial(n) && !t.isBlockedByOtherTrees(n) && !t.isHeldBySibling(n)
+	return n.watch.Since + p.Deadline, tr.canFailTrial(n) && !tr.otherTrees.isBlockedByOtherTrees(n) && !tr.waits.isHeldBySibling(n)
 }
 
 // NextAt returns the cluster time at which the leader must propose an Advance. ok is false if no Advance
 // is needed.
 func (t *Tree) NextAt() (at time.Duration, ok bool) {
-	at, ok = t.nextRolloutCheck()
-	if turn, due := t.nextTurnAt(); due && (!ok || turn < at) {
+	at, ok = t.updater.nextRolloutCheck()
+	if turn, due := t.turns.nextTurnAt(); due && (!ok || turn < at) {
 		at, ok = turn, true
 	}
-	if expiry, due := t.nextReservationExpiry(); due && (!ok || expiry < at) {
+	if expiry, due := t.reservations.nextReservationExpiry(); due && (!ok || expiry < at) {
 		at, ok = expiry, true
 	}
-	if end, due := t.nextClientWaitEnd(); due && (!ok || end < at) {
+	if end, due := t.queue.nextClientWaitEnd(); due && (!ok || end < at) {
 		at, ok = end, true
 	}
 	return at, ok
 }
 
 // nextRolloutCheck returns the next time at which the update of a worker is done or has failed.
-func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
-	r := t.rollout
-	if t.deleting {
+func (ur *updater) nextRolloutCheck() (at time.Duration, ok bool) {
+	r := ur.updates.rollout
+	if ur.nodes.deleting {
 		return 0, false
 	}
 	if !r.isProgressing() {
-		return t.nextCheckDuringHalt()
+		return ur.trials.nextCheckDuringHalt()
 	}
 	at, ok = r.stallDeadline()
 	if wait := r.Migration; wait.Until != 0 && !wait.IsOverdue && (!ok || wait.Until < at) {
 		at, ok = wait.Until, true
 	}
 	left := boolToInt(r.Migration.Until != 0)
-	for _, w := range t.rolloutGroups {
+	for _, w := range ur.updates.groups {
 		left += len(w.waiting) + len(w.updating)
-		if t.oldRulesHaveUpdateDue(w) {
+		if ur.oldRulesHaveUpdateDue(w) {
 			return 0, true
 		}
 		for _, n := range w.updating {
-			if d, due := t.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
+			if d, due := ur.trials.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
 				at, ok = d, true
 			}
 		}
@@ -137,43 +159,43 @@ func (t *Tree) onRolloutAdvance() error {
 	if at, ok := t.NextAt(); !ok || at > t.at.Time {
 		return tree.ErrStale
 	}
-	t.expireReservations()
-	t.updateClientWaits()
+	t.reservations.expireReservations()
+	t.orders.updateClientWaits()
 	if at, ok := t.NextAt(); !ok || at > t.at.Time {
 		return nil
 	}
-	t.failOrAdvanceRollout()
+	t.updater.failOrAdvanceRollout()
 	return nil
 }
 
 // failOrAdvanceRollout handles the first deadline that the rollout has missed, or else advances it.
-func (t *Tree) failOrAdvanceRollout() {
-	if t.endOverdueMigrationWait() {
+func (ur *updater) failOrAdvanceRollout() {
+	if ur.endOverdueMigrationWait() {
 		return
 	}
-	if n, w, cause := t.findFailedUpdate(); n != nil {
-		if !t.keepCorrectionPending(n) {
-			t.onTrialFailed(n, w, cause, "")
+	if n, w, cause := ur.trials.findFailedUpdate(); n != nil {
+		if !ur.keepCorrectionPending(n) {
+			ur.onTrialFailed(n, w, cause, "")
 		}
 		return
 	}
-	if !t.failUnansweredUpdate() && !t.failStalledUpdate() {
-		t.advanceRollout()
+	if !ur.failUnansweredUpdate() && !ur.failStalledUpdate() {
+		ur.advanceRollout()
 	}
 }
 
 // findFailedUpdate returns the first child that has missed its Deadline, or that its node restarted
 // while disconnected. It returns nil if there is none.
-func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
-	for _, w := range t.rolloutGroups {
+func (tr *trials) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
+	for _, w := range tr.updates.groups {
 		for _, n := range w.updating {
-			at, due := t.nextUpdateCheck(n, w.policy)
-			if !t.canFailTrial(n) || !due || at > t.at.Time || t.needsNoTrial(n) || t.isExcusedFromRollback(n) {
+			at, due := tr.nextUpdateCheck(n, w.policy)
+			if !tr.canFailTrial(n) || !due || at > tr.at.Time || tr.updates.needsNoTrial(n) || tr.isExcusedFromRollback(n) {
 				continue
 			}
 			c := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: n.watch.Failed}
-			if c.Detail == "" && !t.servesOnTrial(n) {
-				c.Detail = string(t.describeMissedDeadline(n, w.policy))
+			if c.Detail == "" && !tr.startOrder.servesOnTrial(n) {
+				c.Detail = string(tr.updates.describeMissedDeadline(n, w.policy))
 			}
 			if c.Detail != "" {
 				return n, w, c
@@ -185,58 +207,43 @@ func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
 
 // advanceRollout completes the updates that are done, and starts the next updates. When none is left, it
 // completes the rollout.
-func (t *Tree) advanceRollout() {
-	for _, w := range t.rolloutGroups {
-		t.leaveExcusedBehind(w)
+func (ur *updater) advanceRollout() {
+	for _, w := range ur.updates.groups {
+		ur.leaveExcusedBehind(w)
 		w.updating = slices.DeleteFunc(w.updating, func(n *node) bool {
-			needsNoTrial := t.needsNoTrial(n) || t.isExcusedFromRollback(n)
-			done := t.rollout.isProgressing() && !n.isUpdateBlocked() && (needsNoTrial || t.hasPassedTrial(n, w.policy))
+			needsNoTrial := ur.updates.needsNoTrial(n) || ur.trials.isExcusedFromRollback(n)
+			done := ur.updates.rollout.isProgressing() && !n.isUpdateBlocked() && (needsNoTrial || ur.updates.hasPassedTrial(n, w.policy))
 			if done {
-				t.markProven(n)
-				t.completeChildUpdate(n)
+				ur.updates.markProven(n)
+				ur.updates.completeChildUpdate(n)
 			} else {
-				t.endTrialIfPassed(n, w.policy)
+				ur.updates.endTrialIfPassed(n, w.policy)
 			}
 			return done
 		})
-		if t.oldRulesLackTurns() {
-			t.updateInStartOrder(w)
+		if ur.oldRulesLackTurns() {
+			ur.updateInStartOrder(w)
 		}
 	}
-	t.dropFinishedGroups()
-	t.markChanged(t.root)
-	t.takeTurns()
-}
-
-func (t *Tree) completeChildUpdate(n *node) {
-	n.watch = nil
-	t.rollout.Done += boolToInt(!t.isExtra(n))
-	t.markChanged(n)
-	t.markChanged(t.root)
+	ur.updates.dropFinishedGroups()
+	ur.changes.markChanged(ur.nodes.root)
+	ur.turns.takeTurns()
 }
 
 // updateWaitingChild is like updateChild, for any worker that waits for its update.
-func (t *Tree) updateWaitingChild(n *node) {
-	w := t.rolloutGroupOf(n)
+func (ur *updater) updateWaitingChild(n *node) {
+	w := ur.updates.rolloutGroupOf(n)
 	i, _ := slices.BinarySearchFunc(w.waiting, n, compareStartOrder)
-	t.updateChild(w, i)
-}
-
-// repeatTrial watches n again, although its update was done. It does not count against Parallel.
-func (t *Tree) repeatTrial(n *node) {
-	n.watch = &watch{Since: t.at.Time, New: true}
-	t.markChanged(n)
-	t.rollout.Done = max(0, t.rollout.Done-1)
-	t.recountRollout()
+	ur.updateChild(w, i)
 }
 
 // updateChild gives the child w.waiting[index] its new spec and restarts it without its siblings, as an
 // Edit without a rollout does. A child that an operator stopped only gets the spec.
-func (t *Tree) updateChild(w *rolloutGroup, index int) {
-	r, n := t.rollout, w.waiting[index]
-	t.forgetIfRecovered(n)
-	counts := boolToInt(!t.isExtra(n))
-	t.queuedUpdates -= counts
+func (ur *updater) updateChild(w *rolloutGroup, index int) {
+	r, n := ur.updates.rollout, w.waiting[index]
+	ur.forgetIfRecovered(n)
+	counts := boolToInt(!ur.extras.isExtra(n))
+	ur.updates.queued -= counts
 	if index == 0 {
 		w.waiting = w.waiting[1:]
 	} else {
@@ -244,18 +251,18 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 	}
 	stay := samePlacement(n.spec, n.nextSpec)
 	n.takeNextSpec()
-	t.markChanged(n)
+	ur.changes.markChanged(n)
 	if n.life.isStoppedByOperator() || n.staysFinished() {
-		t.setSkipped(n, false)
-		if t.deploysRevision() {
-			t.setHeldStart(n, heldNewRevision)
+		ur.lives.setSkipped(n, false)
+		if ur.updates.deploysRevision() {
+			ur.startOrder.setHeldStart(n, heldNewRevision)
 		}
 		r.Done += counts
 		return
 	}
-	n.watch = &watch{Since: t.at.Time, New: t.holdsUpNobody(n)}
-	if counts > 0 && !t.mustFinish(n) && !n.watch.New { // a migration is no canary
-		t.countCanary(w)
+	n.watch = &watch{Since: ur.at.Time, New: ur.trials.holdsUpNobody(n)}
+	if counts > 0 && !ur.startOrder.mustFinish(n) && !n.watch.New { // a migration is no canary
+		ur.updates.countCanary(w)
 	}
 	i, _ := slices.BinarySearchFunc(w.updating, n, compareStartOrder)
 	w.updating = slices.Insert(w.updating, i, n)
@@ -263,22 +270,10 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 	if r.Phase == tree.RolloutReverting {
 		cause, what = tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, "turn.back"
 	}
-	if t.isExtra(n) { // it has no number among the updated workers
+	if ur.extras.isExtra(n) { // it has no number among the updated workers
 		what = "restarts"
 	}
-	t.setHeldStart(n, "")
-	t.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
-	t.recordDecision(n, tree.VerdictRestart, cause, newMessage(what, numberText(r.Total-t.queuedUpdates), numberText(r.Total)))
-}
-
-// completeRollout ends the rollout. The result of a revert is kept until the next Edit.
-func (t *Tree) completeRollout() {
-	r := t.rollout
-	if r.Phase == tree.RolloutReverting {
-		t.rollout = &rollout{Phase: tree.RolloutReverted, By: r.By, Why: r.Why, Total: r.Total, Done: r.Done, Served: r.Served}
-		t.recordDecision(t.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, newMessage("reverted"))
-		return
-	}
-	t.rollout = nil
-	t.recordDecision(t.root, tree.VerdictUpdate, updateCause(r.By), newMessage(r.chooseMessageID("updated", "updated.secrets"), numberText(r.Done), numberText(r.Total)))
+	ur.startOrder.setHeldStart(n, "")
+	ur.lives.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
+	ur.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage(what, numberText(r.Total-ur.updates.queued), numberText(r.Total)))
 }

@@ -158,7 +158,7 @@ func (m *plain) step(now time.Duration) {
 // look sees who runs.
 func (m *plain) look(t *Tree) {
 	for _, path := range m.order {
-		l, was := t.byPath[path].life, m.up[path]
+		l, was := t.nodes.byPath[path].life, m.up[path]
 		switch {
 		case l.Phase != tree.PhaseRunning:
 			delete(m.up, path)
@@ -179,7 +179,7 @@ func (m *plain) compare(w *walk) {
 		w.Fatalf("the rollout is %q, the model says %q", phase, m.phase)
 	}
 	for _, path := range m.order {
-		n := w.tree.byPath[path]
+		n := w.tree.nodes.byPath[path]
 		_, o, _ := w.tree.Order(path)
 		if got := n.spec.Program.Argv[0]; got != m.version[path] || o.Program != nil && o.Program.Argv[0] != got {
 			w.Fatalf("%s has %s, the model says %s", path, got, m.version[path])
@@ -258,7 +258,7 @@ func stepRolling(rt *rapid.T, w *walk, m *plain) error {
 	var in tree.Input
 	switch rapid.IntRange(0, 10).Draw(rt, "do") {
 	case 0:
-		w.now += pauses.Draw(rt, "pause")
+		w.now += timeSteps.Draw(rt, "pause")
 		return nil
 	case 1:
 		in = editRolling(rt, w)
@@ -272,7 +272,7 @@ func stepRolling(rt *rapid.T, w *walk, m *plain) error {
 		in = tree.Restart{Path: rapid.SampledFrom(m.order).Draw(rt, "child"), By: "ann"}
 	case 6:
 		path := rapid.SampledFrom(m.order).Draw(rt, "child")
-		if l := w.tree.byPath[path].life; l.mayHaveProcess() && l.Phase != tree.PhaseStopping {
+		if l := w.tree.nodes.byPath[path].life; l.mayHaveProcess() && l.Phase != tree.PhaseStopping {
 			in = tree.ChildEvent{Path: path, Epoch: l.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 1}
 			break
 		}

@@ -8,11 +8,28 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
+// pools knows which instances a child must have, apart from named and extra instances, and with which secrets.
+type pools struct {
+	*basics
+	named   *namedPools
+	extras  *extraInstances
+	updates *updates
+	compose *composeProject
+
+	members []tree.Member          // of the cluster, by id; none if there is no each_node
+	scaled  map[string]tree.Scaled // pools whose size an operator has set, by path
+	secrets []tree.Secret          // by name; see secrets.go
+
+	// These are derived by recountSizes.
+	maxChildren      int // the maximum number of children
+	eachNodeChildren int // the number of children with each_node
+}
+
 // Scaled lists the pools and replicas whose size an operator has set, by path.
 func (t *Tree) Scaled() []tree.Scaled {
 	var all []tree.Scaled
-	for _, path := range slices.Sorted(maps.Keys(t.scaled)) {
-		all = append(all, t.scaled[path])
+	for _, path := range slices.Sorted(maps.Keys(t.pools.scaled)) {
+		all = append(all, t.pools.scaled[path])
 	}
 	return all
 }
@@ -20,40 +37,40 @@ func (t *Tree) Scaled() []tree.Scaled {
 // Shape returns the spec as it is supervised: each child with instances is a supervisor of its current
 // instances. Do not change the result.
 func (t *Tree) Shape() tree.Spec {
-	sh := t.currentShape()
+	sh := t.pools.currentShape()
 	sh.Names = t.AllNames()
-	return sh.Expand(t.compose.withOldForms(t.spec))
+	return sh.Expand(t.compose.withOldForms(t.nodes.spec))
 }
 
 // currentShape leaves out the names, which only the nodes have.
-func (t *Tree) currentShape() tree.Shape {
-	return tree.Shape{Scaled: t.scaled, Members: t.members, Secrets: t.secrets, Extra: t.extras}
+func (ps *pools) currentShape() tree.Shape {
+	return tree.Shape{Scaled: ps.scaled, Members: ps.members, Secrets: ps.secrets, Extra: ps.extras.counts}
 }
 
 // setShape stores the sizes, the members and the extra instances of sh.
-func (t *Tree) setShape(sh tree.Shape) {
-	t.scaled, t.members, t.extras = sh.Scaled, sh.Members, nil
+func (ps *pools) setShape(sh tree.Shape) {
+	ps.scaled, ps.members, ps.extras.counts = sh.Scaled, sh.Members, nil
 	if len(sh.Extra) > 0 {
-		t.extras = sh.Extra
+		ps.extras.counts = sh.Extra
 	}
 }
 
 // shapeForSpec returns the shape that the tree would have with spec. It keeps the pool sizes set by
 // operators that still apply.
-func (t *Tree) shapeForSpec(spec *tree.Spec) tree.Shape {
+func (ps *pools) shapeForSpec(spec *tree.Spec) tree.Shape {
 	kept := make(map[string]tree.Scaled)
-	for path, s := range t.scaled { // order-free: each is kept or not
+	for path, s := range ps.scaled { // order-free: each is kept or not
 		if size, holds := s.Holds(spec); holds {
 			s.Size = size
 			kept[path] = s
 		}
 	}
-	return tree.Shape{Scaled: kept, Members: t.membersIfNeeded(spec), Secrets: t.secrets, Extra: t.extrasForSpec(spec)}
+	return tree.Shape{Scaled: kept, Members: ps.membersIfNeeded(spec), Secrets: ps.secrets, Extra: ps.extrasForSpec(spec)}
 }
 
 // countAddedReplicas returns how many replicas operators have added to those in the spec.
-func (t *Tree) countAddedReplicas() (added int) {
-	for _, s := range t.scaled { // order-free: a sum
+func (ps *pools) countAddedReplicas() (added int) {
+	for _, s := range ps.scaled { // order-free: a sum
 		if s.Replicas {
 			added += max(0, s.Size-s.File)
 		}
@@ -62,32 +79,32 @@ func (t *Tree) countAddedReplicas() (added int) {
 }
 
 // recountSizes computes maxChildren and eachNodeChildren for the current spec.
-func (t *Tree) recountSizes() {
-	t.maxChildren, t.eachNodeChildren = t.spec.SizeOn(len(t.members))+t.countAddedReplicas(), countEachNodeChildren(t.spec.Children)
+func (ps *pools) recountSizes() {
+	ps.maxChildren, ps.eachNodeChildren = ps.nodes.spec.SizeOn(len(ps.members))+ps.countAddedReplicas(), countEachNodeChildren(ps.nodes.spec.Children)
 }
 
 // onScale changes the number of instances of a child, whether it runs or not.
-func (t *Tree) onScale(in tree.Scale) error {
-	n, err := t.findInSpec(in.Path)
+func (ur *updater) onScale(in tree.Scale) error {
+	n, err := ur.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	form, was := n, len(n.children)-t.extras[n.path]+boolToInt(n.isWorker())
-	if t.hasOldForm(n) && n.parent == t.root { // the size is meant for its new form
-		next, _ := childAt(t.currentShape().Expand(t.spec), n.path)
+	form, was := n, len(n.children)-ur.extras.counts[n.path]+boolToInt(n.isWorker())
+	if ur.compose.hasOldForm(n) && n.parent == ur.nodes.root { // the size is meant for its new form
+		next, _ := childAt(ur.pools.currentShape().Expand(ur.nodes.spec), n.path)
 		form = &node{path: n.path, spec: next}
 		was = len(next.Children) + boolToInt(form.isWorker())
 	}
-	if err := t.validateScale(form, in.Size); err != nil {
+	if err := ur.pools.validateScale(form, in.Size); err != nil {
 		return err
 	}
 	if was == in.Size {
 		return nil
 	}
 	cause := operatorCause(in.By)
-	sh := t.shapeForSpec(&t.spec)
+	sh := ur.pools.shapeForSpec(&ur.nodes.spec)
 	delete(sh.Scaled, in.Path)
-	inFile, _ := childAt(t.spec, n.path)
+	inFile, _ := childAt(ur.nodes.spec, n.path)
 	scaled := tree.Scaled{Path: in.Path, Size: in.Size, File: inFile.Replicas, By: in.By, Replicas: inFile.Pool == nil}
 	if inFile.Pool != nil {
 		scaled.File = inFile.Pool.Size
@@ -98,24 +115,24 @@ func (t *Tree) onScale(in tree.Scale) error {
 	switch {
 	case !n.isWorker():
 	case in.Size == 0 && form != n:
-		t.forgetOldForm(n.spec.ID)
-	case in.Size > 0 && t.isHeldBySibling(n): // its instances must not overtake the migration
-		t.chooseOldForms(sh.WithScaledWorkers(t.spec))
+		ur.compose.forgetOldForm(n.spec.ID)
+	case in.Size > 0 && ur.waits.isHeldBySibling(n): // its instances must not overtake the migration
+		ur.chooseOldForms(sh.WithScaledWorkers(ur.nodes.spec))
 	}
-	t.recordDecision(n, tree.VerdictScale, cause, newMessage("scaled", numberText(was), numberText(in.Size)))
-	t.rebuildNodes(t.spec, sh, cause, nil).startAddedAndChanged(false)
-	if t.extras[n.path] > 0 { // other instances are the extra ones now
-		n.walk(t.markChanged)
+	ur.journal.recordDecision(n, tree.VerdictScale, cause, newMessage("scaled", numberText(was), numberText(in.Size)))
+	ur.editor.rebuildNodes(ur.nodes.spec, sh, cause, nil).startAddedAndChanged(false)
+	if ur.extras.counts[n.path] > 0 { // other instances are the extra ones now
+		n.walk(ur.changes.markChanged)
 	}
-	t.continueWithNewInstances()
+	ur.continueWithNewInstances()
 	return nil
 }
 
 // validateScale returns an error if n cannot have this number of instances.
-func (t *Tree) validateScale(n *node, size int) error {
+func (ps *pools) validateScale(n *node, size int) error {
 	switch {
-	case t.deleting:
-		return refusalError("deleting", text(t.spec.Name))
+	case ps.nodes.deleting:
+		return refusalError("deleting", text(ps.nodes.spec.Name))
 	case n.spec.IsNamedPool():
 		return refusalError("names.scale", text(n.path))
 	case n.spec != nil && n.spec.Pool != nil:
@@ -124,14 +141,14 @@ func (t *Tree) validateScale(n *node, size int) error {
 		}
 		return nil
 	case n.isWorker() && n.instanceParentPath() == "":
-		if err := t.validateScaleOfSingle(n); err != nil {
+		if err := ps.validateScaleOfSingle(n); err != nil {
 			return err
 		}
 	case n.spec == nil || n.spec.Replicas == 0:
 		return refusalError("scale.no-set", text(n.path))
 	}
-	c, _ := childAt(t.spec, n.path)
-	most, why := max(c.Replicas, t.scaled[n.path].Size)+max(0, tree.MaxChildren-t.countMost()), text("")
+	c, _ := childAt(ps.nodes.spec, n.path)
+	most, why := max(c.Replicas, ps.scaled[n.path].Size)+max(0, tree.MaxChildren-ps.countMost()), text("")
 	if c.MaxScale() < most {
 		most, why = c.MaxScale(), newMessage("scale.each")
 	}
@@ -142,13 +159,13 @@ func (t *Tree) validateScale(n *node, size int) error {
 }
 
 // validateScaleOfSingle returns an error if the single worker n cannot become a set of instances.
-func (t *Tree) validateScaleOfSingle(n *node) error {
-	c, exclusive := childAt(t.spec, n.path)
+func (ps *pools) validateScaleOfSingle(n *node) error {
+	c, exclusive := childAt(ps.nodes.spec, n.path)
 	if conflict := c.SeveralInstancesConflict(exclusive); conflict != "" {
 		return refusalError("scale.single", text(n.path), text(conflict))
 	}
 	sh := tree.Shape{Scaled: map[string]tree.Scaled{n.path: {Path: n.path, Size: 1, Replicas: true}}}
-	if err := sh.WithScaledWorkers(t.spec).Validate(); err != nil {
+	if err := sh.WithScaledWorkers(ps.nodes.spec).Validate(); err != nil {
 		return refusalError("spec", message.Of(err))
 	}
 	return n.refuseNewFormIfPaused()
@@ -156,27 +173,18 @@ func (t *Tree) validateScaleOfSingle(n *node) error {
 
 // continueWithNewInstances continues the rollout after instances were added or removed. It does not wait for
 // removed instances.
-func (t *Tree) continueWithNewInstances() {
-	t.recountRollout()
-	switch r := t.rollout; {
+func (ur *updater) continueWithNewInstances() {
+	ur.updates.recountRollout()
+	switch r := ur.updates.rollout; {
 	case r.isProgressing():
-		t.advanceRollout()
-	case r.isActive() && !t.hasUpdatesLeft(): // the rollout was halted, and its remaining children were removed
-		t.completeRollout()
-	}
-}
-
-// recountRollout computes the groups and the total of the rollout again, if there is one.
-func (t *Tree) recountRollout() {
-	if r := t.rollout; r.isActive() {
-		t.collectRolloutGroups()
-		r.Total = r.Done + t.queuedUpdates + t.countUpdating()
-		t.markChanged(t.root)
+		ur.advanceRollout()
+	case r.isActive() && !ur.compose.hasUpdatesLeft(): // the rollout was halted, and its remaining children were removed
+		ur.updates.completeRollout()
 	}
 }
 
 // isOnlyReplica reports whether n is an instance of a child that has one replica. So is the extra instance of an update.
-func (t *Tree) isOnlyReplica(n *node) bool {
-	parent := t.byPath[n.instanceParentPath()]
-	return parent != nil && parent.spec != nil && parent.spec.Replicas == 1 && t.scaled[parent.path].Size <= 1
+func (ps *pools) isOnlyReplica(n *node) bool {
+	parent := ps.nodes.byPath[n.instanceParentPath()]
+	return parent != nil && parent.spec != nil && parent.spec.Replicas == 1 && ps.scaled[parent.path].Size <= 1
 }

@@ -379,7 +379,7 @@ func (s *script) start(path string, a arguments) tree.Input {
 }
 
 func (s *script) epoch(path string) tree.Epoch {
-	if n := s.tree.nodeWithLife(path); n != nil {
+	if n := s.tree.nodes.nodeWithLife(path); n != nil {
 		return n.life.Epoch
 	}
 	return 0

@@ -18,15 +18,15 @@ import (
 
 // onSecrets stores the current versions of the tree's secrets, and updates the workers that use a
 // changed secret.
-func (t *Tree) onSecrets(in tree.Secrets) error {
-	if t.deleting || slices.Equal(in.List, t.secrets) {
+func (ur *updater) onSecrets(in tree.Secrets) error {
+	if ur.nodes.deleting || slices.Equal(in.List, ur.pools.secrets) {
 		return tree.ErrStale
 	}
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By}
-	t.recordFailing(r, cmp.Or(t.rollbackSpec(), &t.spec))
-	was, restarts := t.secrets, false
-	t.secrets = slices.Clone(in.List)
-	t.root.walk(func(n *node) {
+	ur.trials.recordFailing(r, cmp.Or(ur.updates.rollbackSpec(), &ur.nodes.spec))
+	was, restarts := ur.pools.secrets, false
+	ur.pools.secrets = slices.Clone(in.List)
+	ur.nodes.root.walk(func(n *node) {
 		if !n.isWorker() {
 			return
 		}
@@ -34,22 +34,22 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 		if n.nextSpec != nil {
 			next = n.nextSpec.Program
 		}
-		restarts = restarts || next.Restarting(t.secrets) != next.SecretVersion
-		if slices.ContainsFunc(next.UsesSecrets(), func(name string) bool { return secretVersion(was, name) != secretVersion(t.secrets, name) }) {
-			t.markChanged(n) // its order carries the values of the secrets
+		restarts = restarts || next.Restarting(ur.pools.secrets) != next.SecretVersion
+		if slices.ContainsFunc(next.UsesSecrets(), func(name string) bool { return secretVersion(was, name) != secretVersion(ur.pools.secrets, name) }) {
+			ur.changes.markChanged(n) // its order carries the values of the secrets
 		}
 	})
 	if !restarts {
 		return nil
 	}
-	r.Policies = updatePolicies(t.currentShape().WithScaledWorkers(t.spec).Expand())
-	if old := t.rollout; old.isActive() {
+	r.Policies = updatePolicies(ur.pools.currentShape().WithScaledWorkers(ur.nodes.spec).Expand())
+	if old := ur.updates.rollout; old.isActive() {
 		r.Base, r.Stopped = old.Base, old.Stopped
 		r.BaseRevision, r.Begun, r.Approved = old.BaseRevision, old.Begun, old.Approved
 		r.keepHalted(old, old.Base != nil || old.Paused != "")
 	}
-	r.Baseline = t.chooseBaseline(in.Baseline)
-	t.applySpec(t.spec, nil, nil, updateCause(in.By), r)
+	r.Baseline = ur.updates.chooseBaseline(in.Baseline)
+	ur.applySpec(ur.nodes.spec, nil, nil, updateCause(in.By), r)
 	return nil
 }
 
@@ -75,12 +75,12 @@ func secretVersion(secrets []tree.Secret, name string) uint64 {
 
 // LacksSecret returns a secret that a worker needs and that does not exist; empty if there is none.
 func (t *Tree) LacksSecret(path string) string {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil || !n.isWorker() {
 		return ""
 	}
 	for _, name := range n.spec.Program.UsesSecrets() {
-		if secretVersion(t.secrets, name) == 0 {
+		if secretVersion(t.pools.secrets, name) == 0 {
 			return name
 		}
 	}
@@ -93,13 +93,13 @@ func (t *Tree) SecretUsers(name string) (paths []string) {
 	uses := func(c *tree.ChildSpec) bool {
 		return c != nil && c.Program != nil && slices.Contains(c.Program.UsesSecrets(), name)
 	}
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if uses(n.spec) || uses(n.nextSpec) {
 			paths = append(paths, n.path)
 		}
 	})
-	if len(paths) == 0 && t.rollbackSpec() != nil {
-		t.rollout.Base.EachProgram(func(path string, p *tree.Program) {
+	if len(paths) == 0 && t.updates.rollbackSpec() != nil {
+		t.updates.rollout.Base.EachProgram(func(path string, p *tree.Program) {
 			if slices.Contains(p.UsesSecrets(), name) {
 				paths = append(paths, path)
 			}
@@ -118,21 +118,21 @@ func (t *Tree) EachEncrypted(visit func(variable, name string)) {
 			}
 		}
 	}
-	t.spec.EachProgram(visitProgram)
-	for _, n := range t.allWorkers() {
+	t.nodes.spec.EachProgram(visitProgram)
+	for _, n := range t.nodes.allWorkers() {
 		visitProgram(n.path, n.currentProgram())
 	}
-	if base := t.rollbackSpec(); base != nil {
+	if base := t.updates.rollbackSpec(); base != nil {
 		base.EachProgram(visitProgram)
 	}
-	for i := range t.versions {
-		t.versions[i].Spec.EachProgram(visitProgram)
+	for i := range t.revisions.versions {
+		t.revisions.versions[i].Spec.EachProgram(visitProgram)
 	}
 }
 
 // SetEncrypted replaces the list of the tree's secrets by a list that differs only in its encrypted values, which restart
 // nothing. Call it directly after a Step.
 func (t *Tree) SetEncrypted(secrets []tree.Secret) {
-	t.secrets = secrets
-	t.invalidateRest()
+	t.pools.secrets = secrets
+	t.changes.invalidateRest()
 }

@@ -10,43 +10,43 @@ import "github.com/selfware/selfware/tree"
 // endWorkerForGood handles a worker that ended by itself and is not restarted. During a pause its
 // supervisor does not end yet: a significant child stays bound to the pause, even to the pause of its
 // node, and its supervisor ends on resume.
-func (t *Tree) endWorkerForGood(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
+func (sv *supervision) endWorkerForGood(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
 	paused, bound, phase := n.effectivePause() != nil, n.life.Bound, tree.PhaseFinished
 	if v == tree.VerdictFail {
 		phase = tree.PhaseFailed
 	}
-	t.setIdlePhase(n, phase)
+	sv.lives.setIdlePhase(n, phase)
 	if !paused {
-		t.recordFinalEnd(n, v, cause, sentence)
+		sv.recordFinalEnd(n, v, cause, sentence)
 		return
 	}
 	if n.spec.Significant {
 		l := n.life
 		l.Unheeded, l.Bound = true, bound
-		t.setLife(n, l)
+		sv.lives.setLife(n, l)
 	}
-	t.recordDecision(n, v, cause, sentence)
+	sv.journal.recordDecision(n, v, cause, sentence)
 }
 
 // recordFinalEnd records that n has ended by itself and for good. It also ends n's supervisor if
 // auto_shutdown says so.
-func (t *Tree) recordFinalEnd(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
+func (sv *supervision) recordFinalEnd(n *node, v tree.Verdict, cause tree.Cause, sentence text) {
 	if !n.triggersAutoShutdown() {
-		t.recordDecision(n, v, cause, sentence)
+		sv.journal.recordDecision(n, v, cause, sentence)
 		return
 	}
-	t.shutDownParent(n, cause, sentence)
+	sv.shutDownParent(n, cause, sentence)
 }
 
 // shutDownParent ends n's supervisor because n has ended.
-func (t *Tree) shutDownParent(n *node, cause tree.Cause, sentence text) {
+func (sv *supervision) shutDownParent(n *node, cause tree.Cause, sentence text) {
 	s := n.parent
 	shuts, shut := "shuts", "shut"
 	if s.autoShutdown == tree.AutoAll {
 		shuts, shut = "shuts.last", "shut.last"
 	}
-	t.recordDecision(n, tree.VerdictShutdown, cause, newMessage(shuts, sentence, text(s.path), text(s.autoShutdown)))
-	t.autoShutDown(s, tree.Cause{Kind: tree.CauseShutdown, Path: n.path, Detail: string(newMessage(shut, text(n.path)))})
+	sv.journal.recordDecision(n, tree.VerdictShutdown, cause, newMessage(shuts, sentence, text(s.path), text(s.autoShutdown)))
+	sv.autoShutDown(s, tree.Cause{Kind: tree.CauseShutdown, Path: n.path, Detail: string(newMessage(shut, text(n.path)))})
 }
 
 // triggersAutoShutdown reports whether n's supervisor must end with it.
@@ -80,15 +80,15 @@ func (n *node) isRunningOrDue() bool {
 
 // autoShutDown ends the supervisor s because of its significant children. For its own supervisor, s is a
 // child that ended with reason shutdown, so s is restarted only if it is permanent.
-func (t *Tree) autoShutDown(s *node, cause tree.Cause) {
+func (sv *supervision) autoShutDown(s *node, cause tree.Cause) {
 	switch {
 	case s.parent == nil:
-		t.endSubtree(s, tree.PhaseFinished)
-		t.recordDecision(s, tree.VerdictFinish, cause, newMessage("finishes"))
+		sv.endSubtree(s, tree.PhaseFinished)
+		sv.journal.recordDecision(s, tree.VerdictFinish, cause, newMessage("finishes"))
 	case s.spec.RestartType == tree.Permanent:
-		t.handleFailure(s, cause, false)
+		sv.handleFailure(s, cause, false)
 	default:
-		t.endSubtree(s, tree.PhaseFinished)
-		t.recordFinalEnd(s, tree.VerdictFinish, cause, newMessage("finishes", text(s.spec.RestartType)))
+		sv.endSubtree(s, tree.PhaseFinished)
+		sv.recordFinalEnd(s, tree.VerdictFinish, cause, newMessage("finishes", text(s.spec.RestartType)))
 	}
 }

@@ -34,7 +34,7 @@ func (w *walk) significantEnds(rt *rapid.T) {
 		w.checkGroups()
 	}
 	var ends []tree.Input
-	w.tree.root.walk(func(n *node) {
+	w.tree.nodes.root.walk(func(n *node) {
 		if l := n.life; n.isWorker() && n.spec.Significant && l.Phase == tree.PhaseRunning {
 			ends = append(ends, tree.ChildEvent{Path: n.path, Epoch: l.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal, Restarts: l.Alone})
 		}
@@ -47,7 +47,7 @@ func (w *walk) significantEnds(rt *rapid.T) {
 // standing tells for every child, in the plainest words, whether it runs or is due.
 func standing(t *Tree) map[string]bool {
 	all := make(map[string]bool)
-	for path, n := range t.byPath {
+	for path, n := range t.nodes.byPath {
 		switch l := n.life; {
 		case !n.isWorker():
 			all[path] = n.down == ""
@@ -67,7 +67,7 @@ func (r *rig) checkShutdowns(ds []tree.Decision, before map[string]bool, paused 
 	r.Helper()
 	for _, d := range ds {
 		itself := slices.Contains([]tree.CauseKind{tree.CauseExit, tree.CauseCrash, tree.CauseWord, tree.CauseEscalation, tree.CauseShutdown, tree.CauseResume}, d.Cause.Kind)
-		n := r.tree.byPath[d.Path]
+		n := r.tree.nodes.byPath[d.Path]
 		switch over := d.Verdict == tree.VerdictFinish || d.Verdict == tree.VerdictFail; {
 		case n == nil || n.parent == nil:
 		case d.Verdict == tree.VerdictShutdown && !(itself && means(n, before)):
@@ -80,7 +80,7 @@ func (r *rig) checkShutdowns(ds []tree.Decision, before map[string]bool, paused 
 			r.Fatalf("%s is over and did not end its supervisor: %+v", d.Path, d)
 		}
 	}
-	for _, n := range r.tree.byPath {
+	for _, n := range r.tree.nodes.byPath {
 		for s := n.parent; s != nil; s = s.parent {
 			if s.down != "" && n.isWorker() && !n.life.isAtRest() {
 				r.Fatalf("%s is %s, and %s is %s", n.path, n.life.Phase, s.path, s.down)
@@ -124,7 +124,7 @@ func TestSignificantIsDrawn(t *testing.T) {
 		for range rapid.IntRange(1, 80).Draw(rt, "steps") {
 			index := w.index
 			w.random(rt)
-			for _, n := range w.tree.byPath {
+			for _, n := range w.tree.nodes.byPath {
 				w.noteShutdowns(n, index, seen)
 			}
 		}
@@ -149,7 +149,7 @@ func (w *walk) noteShutdowns(n *node, since uint64, seen map[string]int) {
 	for _, d := range n.history.toStateFormat(n.path) {
 		switch {
 		case d.Index <= since:
-		case d.Cause.Kind == tree.CauseShutdown && n == w.tree.root:
+		case d.Cause.Kind == tree.CauseShutdown && n == w.tree.nodes.root:
 			seen["tree"]++
 		case d.Cause.Kind == tree.CauseShutdown:
 			seen[string(d.Verdict)]++
@@ -195,13 +195,13 @@ func TestFinishedStaysFinished(t *testing.T) {
 			ID: "last", RestartType: tree.Transient, Significant: true, Program: &tree.Program{Argv: []string{"v1"}},
 		})
 		w := newWalk(rt, spec)
-		for w.tree.byPath["t/last"].life.Phase != tree.PhaseRunning {
+		for w.tree.nodes.byPath["t/last"].life.Phase != tree.PhaseRunning {
 			did, _ := w.obey(allNodes)
 			if w.checkGroups(); !did {
 				return // an elder sibling ended the tree
 			}
 		}
-		if err := w.try(tree.ChildEvent{Path: "t/last", Epoch: w.tree.byPath["t/last"].life.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal}); err != nil {
+		if err := w.try(tree.ChildEvent{Path: "t/last", Epoch: w.tree.nodes.byPath["t/last"].life.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal}); err != nil {
 			rt.Fatalf("%v", err)
 		}
 		for range rapid.IntRange(0, 20).Draw(rt, "steps") {
@@ -219,8 +219,8 @@ func TestFinishedStaysFinished(t *testing.T) {
 				w.checkGroups()
 			}
 			inputs.Add(1)
-			if _, retries := w.tree.RetryAt(); w.tree.root.down != tree.PhaseFinished || retries {
-				rt.Fatalf("the tree is %s, %q", w.tree.Status(), w.tree.root.down)
+			if _, retries := w.tree.RetryAt(); w.tree.nodes.root.down != tree.PhaseFinished || retries {
+				rt.Fatalf("the tree is %s, %q", w.tree.Status(), w.tree.nodes.root.down)
 			}
 		}
 		if err := w.try(tree.Start{Path: "t", By: "ann"}); err != nil {

@@ -12,12 +12,12 @@ import (
 // This file reports the URLs of a tree, and fails an update that has made them answer with errors.
 
 // Routes returns the routes of the current spec. Do not change them.
-func (t *Tree) Routes() []site.Route { return t.routes }
+func (t *Tree) Routes() []site.Route { return t.nodes.routes }
 
 // FormerRoutes returns the routes of the spec that the current rollout would restore in a revert, or nil if there is no
 // such spec.
 func (t *Tree) FormerRoutes() []site.Route {
-	if base := t.rollbackSpec(); base != nil {
+	if base := t.updates.rollbackSpec(); base != nil {
 		return base.Routes()
 	}
 	return nil
@@ -26,12 +26,12 @@ func (t *Tree) FormerRoutes() []site.Route {
 // EachTrial visits each worker that serves with its update, while a failure would still fail the update. since is when
 // that began.
 func (t *Tree) EachTrial(visit func(worker tree.Ref, since time.Duration, policy tree.UpdatePolicy)) {
-	if t.rollout == nil || t.rollout.Phase != tree.RolloutUpdating {
+	if t.updates.rollout == nil || t.updates.rollout.Phase != tree.RolloutUpdating {
 		return
 	}
-	for _, w := range t.rolloutGroups {
+	for _, w := range t.updates.groups {
 		for _, n := range w.updating {
-			if t.servesOnTrial(n) {
+			if t.startOrder.servesOnTrial(n) {
 				visit(tree.Ref{Path: n.path, Epoch: n.life.Epoch}, max(n.life.servingSince(), n.watch.Since), w.policy)
 			}
 		}
@@ -39,45 +39,45 @@ func (t *Tree) EachTrial(visit func(worker tree.Ref, since time.Duration, policy
 }
 
 // onFailUpdate reverts or halts the rollout. The worker keeps running unless it is rolled back.
-func (t *Tree) onFailUpdate(in tree.FailUpdate) error {
-	n := t.findWorkerOnTrial(in.Ref)
+func (ur *updater) onFailUpdate(in tree.FailUpdate) error {
+	n := ur.updates.findWorkerOnTrial(in.Ref)
 	if n == nil {
 		return tree.ErrStale
 	}
 	if in.Down != "" {
 		detail := newMessage("errors.down", describeFailedAnswers(in), plainText(in.Down))
-		t.haltRollout(tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}, newMessage("spoilt", text(n.path), detail))
+		ur.updates.haltRollout(tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}, newMessage("spoilt", text(n.path), detail))
 		return nil
 	}
-	t.failForAnswers(n, describeFailedAnswers(in))
+	ur.failForAnswers(n, describeFailedAnswers(in))
 	return nil
 }
 
 // failForAnswers fails the update of n, which serves, because of what its site answers.
-func (t *Tree) failForAnswers(n *node, detail text) {
+func (ur *updater) failForAnswers(n *node, detail text) {
 	cause := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}
-	w := t.rolloutGroupOf(n)
-	if owner := t.findUpdatedVolumeOwner(); owner != nil && w.policy.AutoRevert {
+	w := ur.updates.rolloutGroupOf(n)
+	if owner := ur.trials.findUpdatedVolumeOwner(); owner != nil && w.policy.AutoRevert {
 		detail = newMessage("halted.stuck", detail, newMessage("errors.volume", text(owner.path)))
 		cause.Detail = string(detail)
-		t.haltRollout(cause, newMessage("spoilt", text(n.path), detail))
+		ur.updates.haltRollout(cause, newMessage("spoilt", text(n.path), detail))
 		return
 	}
-	t.onUpdateFailed(n, w, cause, "")
+	ur.onUpdateFailed(n, w, cause, "")
 }
 
 // findUpdatedVolumeOwner returns a worker with a volume of its own that a revert would give another program, or nil. The
 // new program may have converted the data, so errors alone do not justify going back.
-func (t *Tree) findUpdatedVolumeOwner() (found *node) {
-	if t.rollout.Base == nil {
+func (tr *trials) findUpdatedVolumeOwner() (found *node) {
+	if tr.updates.rollout.Base == nil {
 		return nil
 	}
-	base := t.currentShape().Outline(*t.rollout.Base)
-	t.root.walk(func(n *node) {
+	base := tr.pools.currentShape().Outline(*tr.updates.rollout.Base)
+	tr.nodes.root.walk(func(n *node) {
 		if found != nil || !n.isWorker() || n.nextSpec != nil || n.job != nil {
 			return
 		}
-		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !t.hasSameWorker(base, n.pathInSpec(), n.spec) && !t.keepsItsCode(n) {
+		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !tr.hasSameWorker(base, n.pathInSpec(), n.spec) && !tr.keepsItsCode(n) {
 			found = n
 		}
 	})
@@ -86,19 +86,19 @@ func (t *Tree) findUpdatedVolumeOwner() (found *node) {
 
 // keepsItsCode reports whether the rollout has given n only other encrypted values, or another path with the same image.
 // Neither converts the data in its volumes.
-func (t *Tree) keepsItsCode(n *node) (keeps bool) {
-	if t.oldRulesSeeNewCodeInAnyChange() {
+func (tr *trials) keepsItsCode(n *node) (keeps bool) {
+	if tr.oldRulesSeeNewCodeInAnyChange() {
 		return false
 	}
 	now := n.spec.Program
-	t.rollout.Base.EachProgram(func(path string, was *tree.Program) {
+	tr.updates.rollout.Base.EachProgram(func(path string, was *tree.Program) {
 		sharesVolume := slices.ContainsFunc(was.Volumes, func(v tree.Volume) bool { return !v.Shared && slices.Contains(now.Volumes, v) })
 		switch {
 		case !sharesVolume:
 		case path != n.pathInSpec():
 			keeps = was.Container != nil && now.Container != nil && equalJSON(was.Container.Folders, now.Container.Folders)
 		default:
-			keeps = !maps.Equal(was.SecretEnv, now.SecretEnv) && t.sameProgramExceptSecrets(withoutEncrypted(*was), withoutEncrypted(*now))
+			keeps = !maps.Equal(was.SecretEnv, now.SecretEnv) && tr.sameProgramExceptSecrets(withoutEncrypted(*was), withoutEncrypted(*now))
 		}
 	})
 	return keeps

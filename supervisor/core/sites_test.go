@@ -115,7 +115,7 @@ func TestLateReportsOfErrorsAreStale(t *testing.T) {
 	w.must(tree.FailUpdate{Ref: worker})
 	for range 20 { // the rollback has trials too, but errors do not fail them
 		w.obey(allNodes)
-		expectStale(tree.Ref{Path: worker.Path, Epoch: w.tree.byPath[worker.Path].life.Epoch})
+		expectStale(tree.Ref{Path: worker.Path, Epoch: w.tree.nodes.byPath[worker.Path].life.Epoch})
 		if all := w.trials(); len(all) > 0 {
 			t.Fatalf("%v is on trial during the rollback", all)
 		}

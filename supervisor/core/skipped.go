@@ -21,7 +21,7 @@ import (
 
 // Skipped lists the workers that a rollback has skipped and that have not run since, in start order.
 func (t *Tree) Skipped() (paths []string) {
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if n.life.Skipped {
 			paths = append(paths, n.path)
 		}
@@ -41,14 +41,14 @@ func (n *node) canFinish() bool {
 }
 
 // collectFinished returns Version.Finished for the current revision.
-func (t *Tree) collectFinished() map[string]bool {
-	finished, updatesSpec := make(map[string]bool), !t.rollout.onlySecretsChanged()
-	for _, n := range t.root.workersInSubtree() {
+func (cp *composeProject) collectFinished() map[string]bool {
+	finished, updatesSpec := make(map[string]bool), !cp.updates.rollout.onlySecretsChanged()
+	for _, n := range cp.nodes.root.workersInSubtree() {
 		path := n.pathInSpec()
 		_, known := finished[path]
 		switch {
 		case !n.canFinish() && !n.life.hasFinished():
-		case t.hasPostponedSkip(n), t.hasMigrated(n):
+		case cp.hasPostponedSkip(n), cp.hasMigrated(n):
 			finished[path] = true
 		case updatesSpec && n.nextSpec != nil: // it has not run this revision
 			finished[path] = false
@@ -66,35 +66,35 @@ func (t *Tree) collectFinished() map[string]bool {
 
 // restoredRevision returns the revision that a rollback restores. The result is empty if that revision is no longer
 // kept, and nil if the rollback skips no workers. Call it before the rollback saves the current revision.
-func (t *Tree) restoredRevision(number int) *Version {
-	if t.oldRulesLackSkips() {
+func (rv *revisions) restoredRevision(number int) *Version {
+	if rv.oldRulesLackSkips() {
 		return nil
 	}
-	if v := t.findVersion(number); v != nil {
+	if v := rv.findVersion(number); v != nil {
 		return v
 	}
 	return &Version{}
 }
 
 // isSkippedByRollback reports whether a rollback to the revision restored skips n, which already has its spec from there.
-func (t *Tree) isSkippedByRollback(n *node, restored *Version) bool {
+func (cp *composeProject) isSkippedByRollback(n *node, restored *Version) bool {
 	switch {
 	case !n.isWorker(), n.job != nil, n.isNamed():
 		return false
 	case n.spec.Significant: // its supervisor would never end
 		return false
-	case n.life.Phase == tree.PhaseRunning && n.watch == nil && !t.mustFinish(n): // it has become a service
+	case n.life.Phase == tree.PhaseRunning && n.watch == nil && !cp.startOrder.mustFinish(n): // it has become a service
 		return false
 	}
 	if finished, known := restored.Finished[n.pathInSpec()]; known {
 		return finished
 	}
-	return n.canFinish() && (n.life.hasFinished() || t.hasFinishedSinceLastUp(n))
+	return n.canFinish() && (n.life.hasFinished() || cp.journal.hasFinishedSinceLastUp(n))
 }
 
 // hasFinishedSinceLastUp reports whether n's history has a life that finished, and no later life that came up.
-func (t *Tree) hasFinishedSinceLastUp(n *node) bool {
-	for _, d := range slices.Backward(t.appendHistory(n, nil)) {
+func (jn *journal) hasFinishedSinceLastUp(n *node) bool {
+	for _, d := range slices.Backward(jn.appendHistory(n, nil)) {
 		if d.Verdict == tree.VerdictFinish || d.Verdict == tree.VerdictUp {
 			return d.Verdict == tree.VerdictFinish
 		}
@@ -107,21 +107,21 @@ func (e *edit) skipFinished(restored *Version) {
 	e.addUnfinishedMigrations(restored)
 	skipped := make(map[*node]bool)
 	for _, c := range e.changed {
-		if !e.t.isSkippedByRollback(c.n, restored) {
-			e.t.setSkipped(c.n, false)
+		if !e.compose.isSkippedByRollback(c.n, restored) {
+			e.lives.setSkipped(c.n, false)
 			continue
 		}
-		if e.t.postponeSkip(c.n) {
+		if e.compose.postponeSkip(c.n) {
 			continue
 		}
 		if l := &c.n.life; c.n == e.failed && c.stay && l.Phase == tree.PhasePending && l.Node != "" {
-			e.t.reserveRestarts(c.n, l.Node, false) // the node may restart the child itself
+			e.reservations.reserveRestarts(c.n, l.Node, false) // the node may restart the child itself
 		}
 		skipped[c.n] = true
 		e.skipWorker(c.n, c.n.life.isStoppedByOperator())
 	}
 	for _, n := range e.added {
-		if e.t.isSkippedByRollback(n, restored) {
+		if e.compose.isSkippedByRollback(n, restored) {
 			skipped[n] = true
 			e.skipWorker(n, false)
 		}
@@ -133,12 +133,11 @@ func (e *edit) skipFinished(restored *Version) {
 // addUnfinishedMigrations makes a rollback also skip the migrations that already have the restored program, and that
 // the update was running again.
 func (e *edit) addUnfinishedMigrations(restored *Version) {
-	t := e.t
 	for _, n := range e.touched {
-		isDue := t.hasDeployRules() && t.mustFinish(n) && n.watch != nil && n.shouldServe()
+		isDue := e.compose.hasDeployRules() && e.startOrder.mustFinish(n) && n.watch != nil && n.shouldServe()
 		isListed := func(c change) bool { return c.n == n }
-		if isDue && t.isSkippedByRollback(n, restored) && !slices.ContainsFunc(e.changed, isListed) {
-			previous := former{n.spec.Program, n.spec.Placement, n.exclusive, t.revisionBefore}
+		if isDue && e.compose.isSkippedByRollback(n, restored) && !slices.ContainsFunc(e.changed, isListed) {
+			previous := former{n.spec.Program, n.spec.Placement, n.exclusive, e.revisionBefore}
 			e.changed = append(e.changed, change{n: n, stay: true, previous: previous})
 		}
 	}
@@ -146,47 +145,47 @@ func (e *edit) addUnfinishedMigrations(restored *Version) {
 
 // skipWorker ends n's life and marks n as skipped. A worker that an operator has stopped stays stopped.
 func (e *edit) skipWorker(n *node, isStopped bool) {
-	t, then := e.t, tree.PhaseFinished
+	then := tree.PhaseFinished
 	if isStopped || e.staysStopped(n) || n.parent.down == tree.PhaseStopped {
 		then = tree.PhaseStopped
 	}
 	n.watch = nil
-	t.setRetry(n, nil)
-	t.setHeldStart(n, "")
-	t.stopLife(n, then, startOptions{})
-	t.setSkipped(n, true)
-	t.recordDecision(n, tree.VerdictFinish, e.cause, newMessage("skipped", text(n.path)))
+	e.retries.setRetry(n, nil)
+	e.startOrder.setHeldStart(n, "")
+	e.lives.stopLife(n, then, startOptions{})
+	e.lives.setSkipped(n, true)
+	e.journal.recordDecision(n, tree.VerdictFinish, e.cause, newMessage("skipped", text(n.path)))
 }
 
 // reviewSkipped handles the skipped workers that an edit other than a rollback changes. Those that keep their program
 // are taken out of the edit. The others stay skipped until they get their new program.
 func (e *edit) reviewSkipped(wasFailed bool) {
 	e.changed = slices.DeleteFunc(e.changed, func(c change) bool {
-		return c.n.life.Skipped && !c.immediate && e.t.sameProgramExceptSecrets(c.previous.Program, c.n.spec.Program)
+		return c.n.life.Skipped && !c.immediate && e.sameProgramExceptSecrets(c.previous.Program, c.n.spec.Program)
 	})
 	for _, c := range e.changed {
 		waits := c.waited && e.onlyInstancesChange() || !c.n.life.isStoppedByOperator() && e.waitsForRollout(c.n)
 		if c.immediate || wasFailed || !waits {
-			e.t.setSkipped(c.n, false)
+			e.lives.setSkipped(c.n, false)
 		}
 	}
 }
 
-func (t *Tree) sameProgramExceptSecrets(before, after *tree.Program) bool {
+func (env *stepEnv) sameProgramExceptSecrets(before, after *tree.Program) bool {
 	rest := *after
 	rest.SecretVersion = before.SecretVersion
-	return t.sameProgram(before, &rest)
+	return env.sameProgram(before, &rest)
 }
 
-func (t *Tree) setSkipped(n *node, skipped bool) {
+func (ls *lives) setSkipped(n *node, skipped bool) {
 	if n.life.Skipped != skipped {
 		n.life.Skipped = skipped
-		t.markChanged(n)
+		ls.changes.markChanged(n)
 	}
 }
 
 // keepSkipped leaves the skipped worker n finished, although its group or supervisor starts.
-func (t *Tree) keepSkipped(n *node, cause tree.Cause) {
-	t.stopLife(n, tree.PhaseFinished, startOptions{})
-	t.recordDecision(n, tree.VerdictFinish, cause, newMessage("skipped.still", text(n.path)))
+func (ls *lives) keepSkipped(n *node, cause tree.Cause) {
+	ls.stopLife(n, tree.PhaseFinished, startOptions{})
+	ls.journal.recordDecision(n, tree.VerdictFinish, cause, newMessage("skipped.still", text(n.path)))
 }

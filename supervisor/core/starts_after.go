@@ -27,27 +27,39 @@ const (
 	heldNewRevision heldStart = "revision"
 )
 
-// startOrder is derived from the spec.
+// deployWaits finds what a worker waits for in a deploy: a sibling or a migration. It changes nothing.
+type deployWaits struct {
+	*basics
+	otherTrees *otherTrees
+	startOrder *startOrder
+	extras     *extraInstances
+	updates    *updates
+	compose    *composeProject
+}
+
+// startOrder has what follows from StartsAfter in the spec, and holds back starts for it.
 type startOrder struct {
+	*basics
+
 	isUsed bool
 	// finishers has the children that a sibling names with UntilFinished.
 	finishers map[*node]bool
 }
 
-// addToStartOrder adds the conditions of n to t.startOrder.
-func (t *Tree) addToStartOrder(n *node) {
+// addToStartOrder adds the conditions of n to the start order.
+func (so *startOrder) addToStartOrder(n *node) {
 	if !n.hasStartConditions() {
 		return
 	}
-	t.startOrder.isUsed = true
+	so.isUsed = true
 	for _, on := range n.spec.StartsAfter {
 		if on.Until == tree.UntilFinished {
-			setMember(&t.startOrder.finishers, t.siblingOf(n.childInSpec(), on.ID), true)
+			setMember(&so.finishers, so.nodes.siblingOf(n.childInSpec(), on.ID), true)
 		}
 	}
 }
 
-func (t *Tree) clearStartOrder() { t.startOrder.isUsed, t.startOrder.finishers = false, nil }
+func (so *startOrder) clearStartOrder() { so.isUsed, so.finishers = false, nil }
 
 func (n *node) hasStartConditions() bool { return n.isWorker() && len(n.spec.StartsAfter) > 0 }
 
@@ -70,19 +82,17 @@ func (n *node) childInSpec() *node {
 	return n
 }
 
-func (t *Tree) siblingOf(child *node, id string) *node { return t.byPath[child.parent.path+"/"+id] }
-
-func (t *Tree) mustFinish(n *node) bool { return t.startOrder.finishers[n.childInSpec()] }
+func (so *startOrder) mustFinish(n *node) bool { return so.finishers[n.childInSpec()] }
 
 // MustFinish reports whether a sibling names the worker at path with UntilFinished.
 func (t *Tree) MustFinish(path string) bool {
-	n := t.byPath[path]
-	return n != nil && t.mustFinish(n)
+	n := t.nodes.byPath[path]
+	return n != nil && t.startOrder.mustFinish(n)
 }
 
 // servesOnTrial reports whether n, which is being updated, is on its way to pass by serving. A migration passes only by
 // finishing.
-func (t *Tree) servesOnTrial(n *node) bool { return n.life.isServing() && !t.mustFinish(n) }
+func (so *startOrder) servesOnTrial(n *node) bool { return n.life.isServing() && !so.mustFinish(n) }
 
 func (n *node) heldStart() heldStart { return n.readRestartState().held }
 
@@ -90,62 +100,57 @@ func (n *node) heldStart() heldStart { return n.readRestartState().held }
 func (n *node) hasHeldStart() bool { return n.heldStart() != "" && !n.life.isActive() }
 
 // setHeldStart sets why the next start of n is held. A worker without conditions is never held.
-func (t *Tree) setHeldStart(n *node, why heldStart) {
+func (so *startOrder) setHeldStart(n *node, why heldStart) {
 	if !n.hasStartConditions() {
 		why = ""
 	}
 	if n.heldStart() != why {
 		n.mutableRestartState().held = why
-		t.markChanged(n)
+		so.changes.markChanged(n)
 	}
 }
 
 // releaseHeldStart is called when n gets its order to start. The time that n has waited does not count as a slow start.
-func (t *Tree) releaseHeldStart(n *node) {
+func (so *startOrder) releaseHeldStart(n *node) {
 	if n.heldStart() == "" {
 		return
 	}
-	t.setHeldStart(n, "")
-	n.life.Since = t.at.Time
+	so.setHeldStart(n, "")
+	n.life.Since = so.at.Time
 	if n.watch != nil {
-		n.watch.Since = t.at.Time
+		n.watch.Since = so.at.Time
 	}
-}
-
-// deploysRevision reports whether the rollout brings a new revision, and not an earlier revision or only new secrets.
-func (t *Tree) deploysRevision() bool {
-	return t.rollbackSpec() != nil && !t.isRollback()
 }
 
 // holdStarts updates the heldStart of the workers, after the edit has started and restarted them.
 func (e *edit) holdStarts() {
-	t, isDeploy := e.t, e.cause.Kind == tree.CauseUpdate && e.t.deploysRevision()
+	isDeploy := e.cause.Kind == tree.CauseUpdate && e.updates.deploysRevision()
 	for _, n := range e.touched {
 		keepsItsRun := n.life.isActive() && n.nextSpec == nil
 		if keepsItsRun || !n.hasStartConditions() || e.isRollback && n.heldStart() == heldNewRevision {
-			t.setHeldStart(n, "")
+			e.startOrder.setHeldStart(n, "")
 		}
 	}
 	for _, c := range e.changed {
 		n := c.n
-		if !isDeploy || n.nextSpec != nil && t.isInRollout(n) {
+		if !isDeploy || n.nextSpec != nil && e.updates.isInRollout(n) {
 			continue
 		}
 		program := cmp.Or(n.nextSpec, n.spec).Program // a paused worker keeps its previous spec until it is resumed
-		if n.heldStart() == "" && (c.previous.Program == nil || !t.sameProgramExceptSecrets(c.previous.Program, program)) {
-			t.setHeldStart(n, heldNewRevision)
+		if n.heldStart() == "" && (c.previous.Program == nil || !e.sameProgramExceptSecrets(c.previous.Program, program)) {
+			e.startOrder.setHeldStart(n, heldNewRevision)
 		}
-		if n.hasHeldStart() && n.watch == nil && n.shouldServe() && t.isInRollout(n) {
-			n.watch = &watch{Since: t.at.Time, New: true}
+		if n.hasHeldStart() && n.watch == nil && n.shouldServe() && e.updates.isInRollout(n) {
+			n.watch = &watch{Since: e.at.Time, New: true}
 		}
 	}
 	for _, n := range e.added {
 		switch {
 		case n.nextSpec != nil:
 		case isDeploy:
-			t.setHeldStart(n, heldFirstStart)
+			e.startOrder.setHeldStart(n, heldFirstStart)
 		default:
-			t.setHeldStart(n, e.inheritedHold(n))
+			e.startOrder.setHeldStart(n, e.inheritedHold(n))
 		}
 	}
 }
@@ -180,15 +185,14 @@ func (e *edit) inheritedHold(n *node) heldStart {
 // In a Compose project, a service that is still on its way to serve waits too. So does the only instance
 // that serves, in any rollout, so that an extra instance can start first.
 func (e *edit) returnsToQueue(n *node) bool {
-	t := e.t
 	isOtherServing := func(y *node) bool { return y != n && y.life.isServing() }
 	isNeeded := func() bool { return !slices.ContainsFunc(n.childInSpec().children, isOtherServing) }
-	isService := t.hasDeployRules() && !t.mustFinish(n)
+	isService := e.compose.hasDeployRules() && !e.startOrder.mustFinish(n)
 	switch {
-	case !n.hasStartConditions() || !t.deploysRevision():
+	case !n.hasStartConditions() || !e.updates.deploysRevision():
 		return isService && n.hasStandIns() && n.life.isServing() && isNeeded()
 	case n.life.isServing():
-		return !t.isExtra(n) || isNeeded()
+		return !e.extras.isExtra(n) || isNeeded()
 	}
 	return isService && n.shouldServe() && !n.life.Delayed && isNeeded()
 }
@@ -211,8 +215,8 @@ func (u unmetCondition) describe() text {
 }
 
 // adviseStart adds the remedy to the description of a wait, if an operator has stopped the worker of u.
-func (t *Tree) adviseStart(wait text, u unmetCondition) text {
-	if t.oldRulesLackDeployRules() {
+func (dw *deployWaits) adviseStart(wait text, u unmetCondition) text {
+	if dw.oldRulesLackDeployRules() {
 		return wait
 	}
 	if !u.worker.life.isStoppedByOperator() || u.worker.hasDownAncestor() {
@@ -223,11 +227,11 @@ func (t *Tree) adviseStart(wait text, u unmetCondition) text {
 
 // conditionSearch finds unmet conditions. It caches its results, so it is valid only while no worker changes.
 type conditionSearch struct {
-	t     *Tree
+	*deployWaits
 	found map[conditionQuery]unmetCondition
 }
 
-func (t *Tree) newSearch() *conditionSearch { return &conditionSearch{t: t} }
+func (dw *deployWaits) newSearch() *conditionSearch { return &conditionSearch{deployWaits: dw} }
 
 // conditionQuery asks about the conditions of a child. With onlyUpdates, only workers in the rollout can fail them.
 type conditionQuery struct {
@@ -240,12 +244,12 @@ func (s *conditionSearch) holdsBack(n *node) bool { return s.findUnmet(n).worker
 
 // findUnmet returns the condition that keeps n from its start or from its update.
 func (s *conditionSearch) findUnmet(n *node) unmetCondition {
-	switch t := s.t; {
+	switch {
 	case !n.hasStartConditions() || n.parent == nil || n.life.isStoppedByOperator():
 	case n.hasHeldStart():
 		return s.search(conditionQuery{child: n.childInSpec()})
-	case n.nextSpec != nil && t.isInRollout(n) && t.rollout.Phase != tree.RolloutReverting:
-		return s.search(conditionQuery{child: n.childInSpec(), onlyUpdates: !t.deploysRevision()})
+	case n.nextSpec != nil && s.updates.isInRollout(n) && s.updates.rollout.Phase != tree.RolloutReverting:
+		return s.search(conditionQuery{child: n.childInSpec(), onlyUpdates: !s.updates.deploysRevision()})
 	}
 	return unmetCondition{}
 }
@@ -264,9 +268,9 @@ func (s *conditionSearch) search(q conditionQuery) unmetCondition {
 		spec = &spec.Children[0]
 	}
 	for _, on := range spec.StartsAfter {
-		sibling := s.t.siblingOf(q.child, on.ID)
+		sibling := s.nodes.siblingOf(q.child, on.ID)
 		if u.worker == nil {
-			u = unmetCondition{s.t.findLaggingWorker(sibling, on.Until, q.onlyUpdates), on.Until}
+			u = unmetCondition{s.findLaggingWorker(sibling, on.Until, q.onlyUpdates), on.Until}
 		}
 		if u.worker == nil && q.onlyUpdates {
 			u = s.search(conditionQuery{child: sibling, onlyUpdates: true})
@@ -281,14 +285,14 @@ func (s *conditionSearch) search(q conditionQuery) unmetCondition {
 
 // findLaggingWorker returns a worker of child that keeps child from meeting a condition, or nil. An instance that has
 // crashed or has no node does not count while another instance serves. A named instance counts only during its update.
-func (t *Tree) findLaggingWorker(child *node, until tree.Until, onlyUpdates bool) *node {
+func (dw *deployWaits) findLaggingWorker(child *node, until tree.Until, onlyUpdates bool) *node {
 	workers := child.workersInSubtree()
 	isServed := until != tree.UntilFinished && slices.ContainsFunc(workers, func(y *node) bool { return y.life.isServing() })
 	for _, y := range workers {
 		isFirstStart := y.life.Phase == tree.PhaseStarting && y.life.Last == ""
 		switch {
-		case t.isExtra(y), y.isNamed() && !y.isInUpdate(), y.nextSpec == nil && y.life.meets(until):
-		case onlyUpdates && t.isOvertakenByRollback(y):
+		case dw.extras.isExtra(y), y.isNamed() && !y.isInUpdate(), y.nextSpec == nil && y.life.meets(until):
+		case onlyUpdates && dw.compose.isOvertakenByRollback(y):
 		case y.isInUpdate(), !onlyUpdates && (!isServed || isFirstStart):
 			return y
 		}
@@ -312,39 +316,39 @@ func (l *life) meets(until tree.Until) bool {
 }
 
 // isHeldBySibling is like conditionSearch.holdsBack, for a single question.
-func (t *Tree) isHeldBySibling(n *node) bool { return t.newSearch().holdsBack(n) }
+func (dw *deployWaits) isHeldBySibling(n *node) bool { return dw.newSearch().holdsBack(n) }
 
 // AwaitedSibling returns the path of a worker that keeps the worker at path from its start or its update because of
 // StartsAfter or a running migration, or from its stop as a client, and words that say so. Both are empty if there is none.
 func (t *Tree) AwaitedSibling(path string) (sibling, reason string) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil || !n.isWorker() {
 		return "", ""
 	}
 	if n.life.waitsForClient() {
 		return n.life.Stop.Client, renderText(n.describeClientWait())
 	}
-	if m := t.findBlockingMigration(n); m != nil {
+	if m := t.waits.findBlockingMigration(n); m != nil {
 		return m.path, renderText(newMessage("migration.runs", text(m.path)))
 	}
-	u := t.newSearch().findUnmet(n)
+	u := t.waits.newSearch().findUnmet(n)
 	switch {
 	case u.worker == nil:
 		return "", ""
 	case n.nextSpec != nil:
-		return u.worker.path, renderText(t.adviseStart(newMessage("order.update", u.describe()), u))
+		return u.worker.path, renderText(t.waits.adviseStart(newMessage("order.update", u.describe()), u))
 	}
-	return u.worker.path, renderText(t.adviseStart(newMessage("order.start", u.describe()), u))
+	return u.worker.path, renderText(t.waits.adviseStart(newMessage("order.start", u.describe()), u))
 }
 
 // findStalled returns a worker of the rollout whose wait no other Deadline will end, with its group and its condition. The
 // worker is nil if there is none.
-func (t *Tree) findStalled() (*node, *rolloutGroup, unmetCondition) {
-	if !t.startOrder.isUsed || t.rollout.Phase != tree.RolloutUpdating || t.startsBlocked || t.isCorrectionPending() {
+func (dw *deployWaits) findStalled() (*node, *rolloutGroup, unmetCondition) {
+	if !dw.startOrder.isUsed || dw.updates.rollout.Phase != tree.RolloutUpdating || dw.otherTrees.startsBlocked || dw.compose.isCorrectionPending() {
 		return nil, nil, unmetCondition{}
 	}
-	conditions := t.newSearch()
-	for _, w := range t.rolloutGroups {
+	conditions := dw.newSearch()
+	for _, w := range dw.updates.groups {
 		for _, n := range slices.Concat(w.updating, w.waiting) {
 			u := conditions.findUnmet(n)
 			if y := u.worker; y != nil && !n.isUpdateBlocked() && y.effectivePause() == nil && (!y.isInUpdate() || y.hasDownAncestor()) {
@@ -357,15 +361,14 @@ func (t *Tree) findStalled() (*node, *rolloutGroup, unmetCondition) {
 
 // trackStall sets and clears rollout.StalledUntil.
 func (p *schedule) trackStall() {
-	t := p.t
-	if !t.rollout.isProgressing() {
+	if !p.updates.rollout.isProgressing() {
 		return
 	}
-	switch n, w, _ := t.findStalled(); {
-	case n != nil && t.rollout.StalledUntil == 0:
-		p.add(func() { t.rollout.StalledUntil = t.at.Time + w.policy.Deadline })
-	case n == nil && t.rollout.StalledUntil != 0:
-		p.add(func() { t.rollout.StalledUntil = 0 })
+	switch n, w, _ := p.waits.findStalled(); {
+	case n != nil && p.updates.rollout.StalledUntil == 0:
+		p.add(func() { p.updates.rollout.StalledUntil = p.at.Time + w.policy.Deadline })
+	case n == nil && p.updates.rollout.StalledUntil != 0:
+		p.add(func() { p.updates.rollout.StalledUntil = 0 })
 	}
 }
 
@@ -378,24 +381,24 @@ func (r *rollout) stallDeadline() (at time.Duration, isStalled bool) {
 }
 
 // failStalledUpdate fails a rollout that has been stalled for its Deadline, and reports whether it has.
-func (t *Tree) failStalledUpdate() bool {
-	if at, isStalled := t.rollout.stallDeadline(); !isStalled || at > t.at.Time {
+func (ur *updater) failStalledUpdate() bool {
+	if at, isStalled := ur.updates.rollout.stallDeadline(); !isStalled || at > ur.at.Time {
 		return false
 	}
-	n, w, u := t.findStalled()
+	n, w, u := ur.waits.findStalled()
 	if n == nil {
 		return false
 	}
-	if t.keepCorrectionPending(u.worker) {
+	if ur.keepCorrectionPending(u.worker) {
 		return true
 	}
-	detail := t.adviseStart(newMessage("order.stalled", durationText(w.policy.Deadline), u.describe()), u)
+	detail := ur.waits.adviseStart(newMessage("order.stalled", durationText(w.policy.Deadline), u.describe()), u)
 	cause, why := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}, newMessage("order.failed", text(n.path), detail)
 	if w.policy.AutoRevert {
-		t.revertRollout(nil, cause, why) // n has not run the new revision, so it must not restart
-		t.rollout.Migration.IsOverdue = t.isProtected(u.worker)
+		ur.revertRollout(nil, cause, why) // n has not run the new revision, so it must not restart
+		ur.updates.rollout.Migration.IsOverdue = ur.compose.isProtected(u.worker)
 	} else {
-		t.haltRollout(cause, why)
+		ur.updates.haltRollout(cause, why)
 	}
 	return true
 }

@@ -96,7 +96,7 @@ func (w *deployWalk) takeRandomStep(rt *rapid.T) {
 
 func (w *deployWalk) checkVersions() {
 	w.Helper()
-	migrations := w.tree.byPath["t/migrate"].workersInSubtree()
+	migrations := w.tree.nodes.byPath["t/migrate"].workersInSubtree()
 	if len(migrations) == 0 { // it was scaled to 0
 		w.schema = int(w.index) + 1
 	}
@@ -105,8 +105,10 @@ func (w *deployWalk) checkVersions() {
 			w.schema = max(w.schema, versionOf(n))
 		}
 	}
-	maps.DeleteFunc(w.hasRun, func(path string, _ int) bool { return w.tree.byPath[path] == nil || w.tree.byPath[path].parent == nil })
-	for _, n := range w.tree.root.workersInSubtree() {
+	maps.DeleteFunc(w.hasRun, func(path string, _ int) bool {
+		return w.tree.nodes.byPath[path] == nil || w.tree.nodes.byPath[path].parent == nil
+	})
+	for _, n := range w.tree.nodes.root.workersInSubtree() {
 		switch version := versionOf(n); {
 		case !n.hasStartConditions() || slices.Contains(migrations, n):
 		case n.life.isActive() && version > w.schema:

@@ -3,7 +3,6 @@ package core
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -83,7 +82,7 @@ type NodeState struct {
 // the next Step.
 func (t *Tree) State() State {
 	s := t.stateWithoutNodes()
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if n.parent != nil {
 			ns := n.stateWithoutHistory()
 			ns.History = n.history.toStateFormat(n.path)
@@ -96,13 +95,13 @@ func (t *Tree) State() State {
 // stateWithoutNodes returns the State without its Nodes.
 func (t *Tree) stateWithoutNodes() State {
 	s := State{
-		Spec: t.spec, Failed: t.failed, FailedAt: t.failedAt, Deleting: t.deleting, Rollout: t.rollout,
-		Down: t.root.down, Pause: t.root.pause, Begun: t.root.readRestartState().begun, Shared: t.root.readRestartState().shared, History: t.root.history.toStateFormat(t.root.path), Scaled: t.Scaled(), Members: t.members,
-		Born: t.root.startedIn, Deps: t.deps, Follows: t.follows, Unbegun: t.nothingStarted,
-		Versions: t.versions, Edits: t.edits, Origin: t.origin, Secrets: t.secrets, Extra: t.extras, Retry: t.root.latestRetry(),
-		CheckedAnswers: t.checkedAnswers, Compose: t.compose, ClosesListen: t.closesListen,
+		Spec: t.nodes.spec, Failed: t.nodes.failed, FailedAt: t.nodes.failedAt, Deleting: t.nodes.deleting, Rollout: t.updates.rollout,
+		Down: t.nodes.root.down, Pause: t.nodes.root.pause, Begun: t.nodes.root.readRestartState().begun, Shared: t.nodes.root.readRestartState().shared, History: t.nodes.root.history.toStateFormat(t.nodes.root.path), Scaled: t.Scaled(), Members: t.pools.members,
+		Born: t.nodes.root.startedIn, Deps: t.otherTrees.deps, Follows: t.otherTrees.follows, Unbegun: t.otherTrees.nothingStarted,
+		Versions: t.revisions.versions, Edits: t.revisions.edits, Origin: t.revisions.origin, Secrets: t.pools.secrets, Extra: t.extras.counts, Retry: t.nodes.root.latestRetry(),
+		CheckedAnswers: t.updates.checkedAnswers, Compose: t.compose.composeState, ClosesListen: t.closesListen,
 	}
-	for _, n := range t.leavingNodes() {
+	for _, n := range t.nodes.leavingNodes() {
 		ns := n.stateWithoutHistory()
 		ns.Spec, ns.History = n.spec, n.history.toStateFormat(n.path)
 		s.Leaving = append(s.Leaving, ns)
@@ -120,18 +119,6 @@ func (n *node) stateWithoutHistory() NodeState {
 	}
 }
 
-// leavingNodes lists the children that were removed from the spec but are still stopping, sorted by
-// path.
-func (t *Tree) leavingNodes() []*node {
-	if len(t.leaving)+len(t.outgoing) == 0 {
-		return nil
-	}
-	gone := slices.Collect(maps.Values(t.outgoing))     // order-free: sorted below
-	gone = slices.AppendSeq(gone, maps.Keys(t.leaving)) // order-free: sorted below
-	slices.SortFunc(gone, func(a, b *node) int { return cmp.Compare(a.path, b.path) })
-	return gone
-}
-
 // FromState makes the tree that a State describes. It returns an error if the data is not a valid
 // State.
 func FromState(s State) (*Tree, error) {
@@ -144,49 +131,49 @@ func FromState(s State) (*Tree, error) {
 		return nil, err
 	}
 	for i := 0; i < len(s.Nodes) && len(t.named.pools) > 0; i++ {
-		t.restoreNamed(s.Nodes[i].Path)
+		t.editor.restoreNamed(s.Nodes[i].Path)
 	}
-	if len(s.Nodes) != t.size-1 {
-		return nil, fmt.Errorf("cannot restore tree %s: %d children in its state, %d in its spec", s.Spec.Name, len(s.Nodes), t.size-1)
+	if len(s.Nodes) != t.nodes.size-1 {
+		return nil, fmt.Errorf("cannot restore tree %s: %d children in its state, %d in its spec", s.Spec.Name, len(s.Nodes), t.nodes.size-1)
 	}
-	t.failed, t.failedAt, t.deleting = s.Failed, s.FailedAt, s.Deleting
-	t.root.pause = s.Pause
-	t.root.down, t.root.restarts, t.root.history = s.Down, &restartState{begun: s.Begun, shared: s.Shared}, packHistory(s.History)
-	t.root.startedIn, t.deps, t.follows = s.Born, s.Deps, s.Follows
-	t.setRetry(t.root, s.Retry)
-	t.updateStartsBlocked()
-	t.nothingStarted = s.Unbegun
-	t.versions, t.edits, t.origin = s.Versions, s.Edits, s.Origin
-	t.checkedAnswers, t.closesListen = s.CheckedAnswers, s.ClosesListen
+	t.nodes.failed, t.nodes.failedAt, t.nodes.deleting = s.Failed, s.FailedAt, s.Deleting
+	t.nodes.root.pause = s.Pause
+	t.nodes.root.down, t.nodes.root.restarts, t.nodes.root.history = s.Down, &restartState{begun: s.Begun, shared: s.Shared}, packHistory(s.History)
+	t.nodes.root.startedIn, t.otherTrees.deps, t.otherTrees.follows = s.Born, s.Deps, s.Follows
+	t.retries.setRetry(t.nodes.root, s.Retry)
+	t.otherTrees.updateStartsBlocked()
+	t.otherTrees.nothingStarted = s.Unbegun
+	t.revisions.versions, t.revisions.edits, t.revisions.origin = s.Versions, s.Edits, s.Origin
+	t.updates.checkedAnswers, t.closesListen = s.CheckedAnswers, s.ClosesListen
 	known := make(map[string]string)
 	for _, ns := range s.Nodes {
 		l := &ns.Life
 		internStrings(known, (*string)(&l.Phase), &l.Node, &l.Last, &l.Start)
-		n := t.byPath[ns.Path]
+		n := t.nodes.byPath[ns.Path]
 		if n == nil {
 			return nil, fmt.Errorf("cannot restore tree %s: its spec has no %q", s.Spec.Name, ns.Path)
 		}
 		t.restoreNode(n, ns)
 	}
 	for _, ns := range s.Leaving {
-		heir := t.byPath[ns.Path]
+		heir := t.nodes.byPath[ns.Path]
 		if ns.Spec == nil || heir != nil && heir.isWorker() {
 			return nil, fmt.Errorf("cannot restore tree %s: bad leaving child %q", s.Spec.Name, ns.Path)
 		}
 		n := &node{path: ns.Path, spec: ns.Spec, ord: leavingOrd}
 		if heir == nil {
-			t.keepUntilStopped(n)
+			t.nodes.keepUntilStopped(n)
 		} else {
-			t.markOutgoing(n)
+			t.nodes.markOutgoing(n)
 		}
 		t.restoreNode(n, ns)
 	}
-	if len(t.extrasForSpec(&t.spec)) != len(t.extras) {
+	if len(t.pools.extrasForSpec(&t.nodes.spec)) != len(t.extras.counts) {
 		return nil, fmt.Errorf("cannot restore tree %s: it has extra instances of a child that cannot have any", s.Spec.Name)
 	}
-	t.forgetPlansOfRemoved()
-	t.recomputeCounters()
-	t.root.walk(t.markChanged)
+	t.plans.forgetPlansOfRemoved()
+	t.lives.recomputeCounters()
+	t.nodes.root.walk(t.changes.markChanged)
 	if err := t.restoreRollout(s); err != nil {
 		return nil, err
 	}
@@ -197,20 +184,20 @@ func FromState(s State) (*Tree, error) {
 func (t *Tree) restoreRollout(s State) error {
 	if s.Rollout != nil {
 		r := *s.Rollout
-		t.rollout = &r
+		t.updates.rollout = &r
 	}
 	for _, ns := range s.Nodes {
-		n := t.byPath[ns.Path]
+		n := t.nodes.byPath[ns.Path]
 		if ns.Held == nil && ns.Watch == nil {
 			continue
 		}
-		if ns.Watch == nil && n.isWorker() && !t.isInRollout(n) { // a pause, now or when its life began, makes n keep its previous spec
+		if ns.Watch == nil && n.isWorker() && !t.updates.isInRollout(n) { // a pause, now or when its life began, makes n keep its previous spec
 			if n.life.isActive() {
 				n.keepPreviousSpec(*ns.Held)
 			}
 			continue
 		}
-		if !t.rollout.isActive() || !n.isWorker() || t.rollout.policyOwner(n) == nil {
+		if !t.updates.rollout.isActive() || !n.isWorker() || t.updates.rollout.policyOwner(n) == nil {
 			return fmt.Errorf("cannot restore tree %s: %q has a place in a rollout that is not there", s.Spec.Name, ns.Path)
 		}
 		n.watch = ns.Watch
@@ -218,8 +205,8 @@ func (t *Tree) restoreRollout(s State) error {
 			n.keepPreviousSpec(*ns.Held)
 		}
 	}
-	if t.rollout != nil {
-		t.collectRolloutGroups()
+	if t.updates.rollout != nil {
+		t.updates.collectRolloutGroups()
 	}
 	return nil
 }
@@ -230,24 +217,24 @@ func (t *Tree) restoreNode(n *node, ns NodeState) {
 	if len(ns.Window)+len(ns.Shared)+len(ns.Loans)+len(ns.Tallies) > 0 || ns.Asked != 0 || ns.Begun != 0 {
 		n.restarts = &restartState{window: ns.Window, shared: ns.Shared, loans: ns.Loans, tallies: ns.Tallies, askedUntil: ns.Asked, begun: ns.Begun}
 	}
-	t.setRetry(n, ns.Retry)
+	t.retries.setRetry(n, ns.Retry)
 	if ns.Restart != nil || ns.Move != nil {
-		t.setPlannedRestart(n, ns.Restart)
-		t.setPlannedMove(n, ns.Move)
+		t.plans.setPlannedRestart(n, ns.Restart)
+		t.plans.setPlannedMove(n, ns.Move)
 	}
-	t.setHeldStart(n, ns.HeldStart)
-	t.setDeparture(n, ns.Departure)
+	t.startOrder.setHeldStart(n, ns.HeldStart)
+	t.lives.setDeparture(n, ns.Departure)
 	n.pause = ns.Pause
 	if n.isWorker() && n.spec.Job != nil {
 		n.job = cmp.Or(ns.Job, n.job)
 	}
 	if len(ns.Loans) > 0 {
-		t.reserving[n] = true
+		t.reservations.reserving[n] = true
 	}
-	t.updateHostIndex(n, "", n.life.Node)
-	t.addToLeaseCount(&n.life, +1)
-	t.queueForOrder(n)
-	t.markChanged(n)
+	t.hosts.updateHostIndex(n, "", n.life.Node)
+	t.hosts.addToLeaseCount(&n.life, +1)
+	t.queue.queueForOrder(n)
+	t.changes.markChanged(n)
 }
 
 // internStrings replaces each string by an equal string in known, so that equal strings share memory.

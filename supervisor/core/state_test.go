@@ -35,10 +35,10 @@ func TestRestoreSavesMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a, b := restored.byPath["shop/a"].life.Node, restored.byPath["shop/b"].life.Node; unsafe.StringData(a) != unsafe.StringData(b) {
+	if a, b := restored.nodes.byPath["shop/a"].life.Node, restored.nodes.byPath["shop/b"].life.Node; unsafe.StringData(a) != unsafe.StringData(b) {
 		t.Errorf("%q is stored twice", a)
 	}
-	if r := restored.byPath["shop/a"].restarts; r != nil {
+	if r := restored.nodes.byPath["shop/a"].restarts; r != nil {
 		t.Errorf("shop/a has %+v", r)
 	}
 }
@@ -80,7 +80,7 @@ func TestFromStateRefusesExtraOfSingleWorker(t *testing.T) {
 func TestFromStateDropsPlansOfLeavingWorkers(t *testing.T) {
 	s := newPlayerAt(t, 2, "shop\n  web replicas=2", "boot", "scale shop/web 1").tree.State()
 	s.Leaving[0].Restart = &plannedRestart{}
-	if planned := restore(t, marshal(t, s)).plannedWorkers(); len(planned) > 0 {
+	if planned := restore(t, marshal(t, s)).plans.plannedWorkers(); len(planned) > 0 {
 		t.Errorf("%s still has a plan", planned[0].path)
 	}
 }

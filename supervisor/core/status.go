@@ -8,22 +8,22 @@ import (
 )
 
 // Name returns the tree's name, the first part of every path.
-func (t *Tree) Name() string { return t.spec.Name }
+func (t *Tree) Name() string { return t.nodes.spec.Name }
 
 // Size returns the number of children in the spec, both workers and supervisors. leaving is the number
 // of children that were removed from the spec but are still stopping.
 func (t *Tree) Size() (size, leaving int) {
-	return t.size - 1, len(t.byPath) - t.size + len(t.outgoing)
+	return t.nodes.size - 1, len(t.nodes.byPath) - t.nodes.size + len(t.nodes.outgoing)
 }
 
 // Most returns the maximum number of children that the tree can have. A pool counts with its Max, or with
 // its names if it has more.
-func (t *Tree) Most() int { return t.countMost() }
+func (t *Tree) Most() int { return t.pools.countMost() }
 
-func (t *Tree) countMost() int { return t.maxChildren + t.countNamesAboveMax(&t.spec) }
+func (ps *pools) countMost() int { return ps.maxChildren + ps.countNamesAboveMax(&ps.nodes.spec) }
 
 // Spec returns the spec of the tree. Do not change it.
-func (t *Tree) Spec() tree.Spec { return t.spec }
+func (t *Tree) Spec() tree.Spec { return t.nodes.spec }
 
 // orderFor returns the node that has n's life, and what that node must do. Order.Attempt is the count at
 // the start of the life; the node adds the restarts that it makes itself.
@@ -36,11 +36,11 @@ func (t *Tree) orderFor(n *node) (string, tree.Order, bool) {
 	o := tree.Order{
 		Action: action,
 		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.currentProgram(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
-		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instanceName(), Reloads: t.reloadsOnFileChange(n),
+		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instanceName(), Reloads: t.nodes.reloadsOnFileChange(n),
 	}
 	o.Paused = n.effectivePause() != nil
 	o.LeaseOnly = l.Exclusive && n.needsLeaseOnlyForMirror()
-	o.OnlyReplica = o.Program != nil && o.Program.HasOwnNetwork() && t.isOnlyReplica(n)
+	o.OnlyReplica = o.Program != nil && o.Program.HasOwnNetwork() && t.pools.isOnlyReplica(n)
 	if l.Phase == tree.PhaseStarting {
 		o.NotBefore = l.NotBefore
 	}
@@ -66,7 +66,7 @@ func (l *life) orderedAction() tree.Action {
 
 // Order returns the node that must act for a child, and what it must do; false if there is none.
 func (t *Tree) Order(path string) (string, tree.Order, bool) {
-	if n := t.nodeWithLife(path); n != nil && n.isWorker() {
+	if n := t.nodes.nodeWithLife(path); n != nil && n.isWorker() {
 		return t.orderFor(n)
 	}
 	return "", tree.Order{}, false
@@ -75,7 +75,7 @@ func (t *Tree) Order(path string) (string, tree.Order, bool) {
 // Orders returns everything that a node must do for this tree, in start order.
 func (t *Tree) Orders(host string) []tree.Order {
 	var orders []tree.Order
-	for _, n := range t.workersOnHost(host) {
+	for _, n := range t.hosts.workersOnHost(host) {
 		if _, o, ok := t.orderFor(n); ok {
 			orders = append(orders, o)
 		}
@@ -120,7 +120,7 @@ func (n *node) placementRequest() tree.Request {
 // it, in start order. It omits jobs, each_node instances and paused children, which would not leave.
 func (t *Tree) Displaced(host string) []tree.Request {
 	var reqs []tree.Request
-	for _, n := range t.workersOnHost(host) {
+	for _, n := range t.hosts.workersOnHost(host) {
 		if n.home == "" && n.job == nil && n.effectivePause() == nil {
 			r := n.placementRequest()
 			r.Only = ""
@@ -132,7 +132,7 @@ func (t *Tree) Displaced(host string) []tree.Request {
 
 // Request returns the placement that a child waits for; false if it waits for none.
 func (t *Tree) Request(path string) (tree.Request, bool) {
-	if n := t.byPath[path]; n != nil {
+	if n := t.nodes.byPath[path]; n != nil {
 		return n.pendingRequest()
 	}
 	return tree.Request{}, false
@@ -141,7 +141,7 @@ func (t *Tree) Request(path string) (tree.Request, bool) {
 // Unplaced lists the lives that need a node, in start order.
 func (t *Tree) Unplaced() []tree.Request {
 	var reqs []tree.Request
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if r, ok := n.pendingRequest(); ok {
 			reqs = append(reqs, r)
 		}
@@ -161,7 +161,7 @@ type Unfit struct {
 // Unfit returns the children whose node lacks a label that they need, in start order. labels has the
 // labels of each node.
 func (t *Tree) Unfit(labels map[string]map[string]string) (all []Unfit) {
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if !n.isEvictable() || len(n.spec.Placement.Needs) == 0 {
 			return
 		}
@@ -176,7 +176,7 @@ func (t *Tree) Unfit(labels map[string]map[string]string) (all []Unfit) {
 
 // Placed returns the node where a child runs or is about to, and the placement that it asked for.
 func (t *Tree) Placed(path string) (host string, p tree.Placement, ok bool) {
-	n := t.nodeWithLife(path)
+	n := t.nodes.nodeWithLife(path)
 	if n == nil || !n.isWorker() || n.life.Node == "" {
 		return "", tree.Placement{}, false
 	}
@@ -186,18 +186,18 @@ func (t *Tree) Placed(path string) (host string, p tree.Placement, ok bool) {
 // On lists the paths of the children that run on a node or are about to.
 func (t *Tree) On(host string) []string {
 	var paths []string
-	for _, n := range t.workersOnHost(host) {
+	for _, n := range t.hosts.workersOnHost(host) {
 		paths = append(paths, n.path)
 	}
 	return paths
 }
 
 // Leased reports whether a node may have a process of an exclusive life.
-func (t *Tree) Leased(host string) bool { return t.leased[host] > 0 }
+func (t *Tree) Leased(host string) bool { return t.hosts.leased[host] > 0 }
 
 // EachLeased visits the nodes for which Leased is true, in no particular order.
 func (t *Tree) EachLeased(visit func(host string)) {
-	for host := range t.leased { // order-free: as documented
+	for host := range t.hosts.leased { // order-free: as documented
 		visit(host)
 	}
 }
@@ -205,9 +205,9 @@ func (t *Tree) EachLeased(visit func(host string)) {
 // EachPlaced visits the children of a tree in a cluster for which Placed is true, in no particular order. It
 // leaves out extra instances, which will not stay, unless they must not share a node with another instance.
 func (t *Tree) EachPlaced(visit func(path, host string)) {
-	for host, lives := range t.onNode { // order-free: as documented
+	for host, lives := range t.hosts.onNode { // order-free: as documented
 		for n := range lives { // order-free: as documented
-			if !t.isExtra(n) || n.spec.Placement.Instances == tree.ApartStrictly {
+			if !t.extras.isExtra(n) || n.spec.Placement.Instances == tree.ApartStrictly {
 				visit(n.path, host)
 			}
 		}
@@ -216,7 +216,7 @@ func (t *Tree) EachPlaced(visit func(path, host string)) {
 
 // InOrder reports whether a supervisor above path starts its children one after the other.
 func (t *Tree) InOrder(path string) bool {
-	for n := t.byPath[path]; n != nil && n.parent != nil; n = n.parent {
+	for n := t.nodes.byPath[path]; n != nil && n.parent != nil; n = n.parent {
 		if n.parent.strategy.Ordered() {
 			return true
 		}
@@ -227,22 +227,12 @@ func (t *Tree) InOrder(path string) bool {
 // Changed lists the paths whose order, placement request or status may have changed since the last call.
 // If siblings share a restart limit, it lists only the child whose restart was counted.
 func (t *Tree) Changed() []string {
-	changed := t.takeChanged()
+	changed := t.changes.takeChanged()
 	paths := make([]string, len(changed))
 	for i, n := range changed {
 		paths[i] = n.path
 	}
 	return paths
-}
-
-// takeChanged is like Changed. The next Step overwrites its result.
-func (t *Tree) takeChanged() []*node {
-	changed := t.changed
-	for _, n := range changed {
-		n.dirty = false
-	}
-	t.changed = changed[:0]
-	return changed
 }
 
 // Children returns the status of every child, supervisors included, in start order. Children that
@@ -280,16 +270,16 @@ func (r Reason) String() string {
 func (t *Tree) EachStatus(visit func(tree.Status, Reason)) {
 	one := func(n *node) {
 		r := Reason{n.path, n.life.Reason, n.history}
-		if t.compactHistories != nil {
-			r = Reason{stored: t.lastReason(n)}
+		if t.journal.compactHistories != nil {
+			r = Reason{stored: t.journal.lastReason(n)}
 		}
 		visit(t.statusWithReason(n, ""), r)
 	}
-	for _, c := range t.root.withoutGaps(t.root.children) {
+	for _, c := range t.nodes.root.withoutGaps(t.nodes.root.children) {
 		c.walk(one)
 	}
-	for _, n := range t.leavingNodes() {
-		if t.outgoing[n.path] == nil { // the supervisor that has its path is stopping
+	for _, n := range t.nodes.leavingNodes() {
+		if t.nodes.outgoing[n.path] == nil { // the supervisor that has its path is stopping
 			one(n)
 		}
 	}
@@ -299,7 +289,7 @@ func (t *Tree) EachStatus(visit func(tree.Status, Reason)) {
 // a restart, a node or a resume. It lists only workers whose current or last node is host. With an empty
 // host it lists the workers that never ran.
 func (t *Tree) Troubled(host string) (all []tree.Status) {
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if !n.isWorker() || cmp.Or(n.life.Node, n.life.Last) != host {
 			return
 		}
@@ -317,7 +307,7 @@ func (t *Tree) Troubled(host string) (all []tree.Status) {
 
 // Child returns the status of one child.
 func (t *Tree) Child(path string) (tree.Status, bool) {
-	if n := t.byPath[path]; n != nil {
+	if n := t.nodes.byPath[path]; n != nil {
 		return t.statusOf(n), true
 	}
 	return tree.Status{}, false
@@ -326,27 +316,18 @@ func (t *Tree) Child(path string) (tree.Status, bool) {
 // History returns the decisions that led to a child's current state, oldest first, at most HistoryLimit.
 // Repeated decisions are merged (Decision.Count).
 func (t *Tree) History(path string) []tree.Decision {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil {
 		return nil
 	}
-	ds := t.appendHistory(n, nil)
+	ds := t.journal.appendHistory(n, nil)
 	for i := range ds {
 		ds[i] = ds[i].InWords()
 	}
 	return ds
 }
 
-// lastReason returns the sentence of the last decision about n. If that decision is no message, n's life has the sentence.
-func (t *Tree) lastReason(n *node) string {
-	last := t.lastDecision(n)
-	if !text(last.Sentence).IsMessage() {
-		return n.life.Reason
-	}
-	return last.InWords().Sentence
-}
-
-func (t *Tree) statusOf(n *node) tree.Status { return t.statusWithReason(n, t.lastReason(n)) }
+func (t *Tree) statusOf(n *node) tree.Status { return t.statusWithReason(n, t.journal.lastReason(n)) }
 
 func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 	l := &n.life
@@ -357,13 +338,13 @@ func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 	}
 	if !n.isWorker() {
 		s.Supervisor, s.Phase = true, n.supervisorPhase()
-		if t.outgoing[n.path] != nil && t.lingeringAt(n.path) == nil {
+		if t.nodes.outgoing[n.path] != nil && t.nodes.lingeringAt(n.path) == nil {
 			s.Phase = tree.PhaseStopping
 		}
 		return s
 	}
 	s.Named = n.isNamed()
-	s.Revision, s.Extra, s.Planned = t.revisionOf(n), t.isExtra(n), n.plannedCause()
+	s.Revision, s.Extra, s.Planned = t.revisions.revisionOf(n), t.extras.isExtra(n), n.plannedCause()
 	if r := l.Readiness; r != nil && r.NotReady != "" {
 		s.NotReady, s.NotReadySince = r.NotReady, r.Since
 	}
@@ -397,20 +378,20 @@ func (n *node) supervisorPhase() tree.Phase {
 
 // Status returns the state of the whole tree.
 func (t *Tree) Status() tree.TreeStatus {
-	if t.failed {
+	if t.nodes.failed {
 		return tree.TreeFailed
 	}
-	if t.root.down == tree.PhaseStopped && t.root.ending == 0 {
+	if t.nodes.root.down == tree.PhaseStopped && t.nodes.root.ending == 0 {
 		return tree.TreeStopped
 	}
-	if t.root.down == tree.PhaseFinished && t.root.ending == 0 {
+	if t.nodes.root.down == tree.PhaseFinished && t.nodes.root.ending == 0 {
 		return tree.TreeFinished
 	}
-	if t.root.unsettled > 0 {
+	if t.nodes.root.unsettled > 0 {
 		return tree.TreeDegraded
 	}
 	status := tree.TreeRunning
-	t.root.walk(func(n *node) {
+	t.nodes.root.walk(func(n *node) {
 		if n.life.Phase == tree.PhaseFailed || n.life.Phase == tree.PhasePaused || n.down == tree.PhaseFailed {
 			status = tree.TreeDegraded
 		}
@@ -421,18 +402,18 @@ func (t *Tree) Status() tree.TreeStatus {
 // RetryAt returns the cluster time at which a failed tree must start again (on_exhausted: retry_after).
 // It returns false if no such start is planned.
 func (t *Tree) RetryAt() (time.Duration, bool) {
-	at := t.failedAt + t.spec.RetryAfter
-	if r := t.root.latestRetry(); r != nil {
+	at := t.nodes.failedAt + t.nodes.spec.RetryAfter
+	if r := t.nodes.root.latestRetry(); r != nil {
 		at = r.At
 	}
-	return at, t.failed && t.spec.RetryAfter > 0 && t.root.pause == nil
+	return at, t.nodes.failed && t.nodes.spec.RetryAfter > 0 && t.nodes.root.pause == nil
 }
 
 // IsDeleted reports whether the tree was deleted. Its children may still be stopping.
-func (t *Tree) IsDeleted() bool { return t.deleting }
+func (t *Tree) IsDeleted() bool { return t.nodes.deleting }
 
 // Gone reports whether the tree was deleted and none of its lives is left.
 func (t *Tree) Gone() bool {
 	_, leaving := t.Size()
-	return t.deleting && t.root.ending == 0 && leaving == 0
+	return t.nodes.deleting && t.nodes.root.ending == 0 && leaving == 0
 }

@@ -33,42 +33,42 @@ func (l *life) isStoppedBy(command tree.Epoch) bool {
 	return l.Stop != nil && l.Stop.Command == command
 }
 
-func (t *Tree) setOrderedStop(n *node, stop orderedStop) {
+func (od *orders) setOrderedStop(n *node, stop orderedStop) {
 	n.life.Stop = &stop
-	t.markChanged(n)
+	od.changes.markChanged(n)
 }
 
 // orderStops makes the workers that the current input has stopped wait for their clients.
-func (t *Tree) orderStops(stopped []*node) {
-	if t.oldRulesLackStopOrder() {
+func (od *orders) orderStops(stopped []*node) {
+	if od.oldRulesLackStopOrder() {
 		return
 	}
-	if t.host != "" || len(stopped) < 2 || !slices.ContainsFunc(stopped, t.hasNamedChildren) {
+	if od.host != "" || len(stopped) < 2 || !slices.ContainsFunc(stopped, od.nodes.hasNamedChildren) {
 		return
 	}
 	for _, n := range stopped {
 		if n.life.Phase == tree.PhaseStopping {
-			t.setOrderedStop(n, orderedStop{Command: t.epoch})
+			od.setOrderedStop(n, orderedStop{Command: od.epoch})
 		}
 	}
-	clients := t.findStoppingClients(t.epoch)
+	clients := od.findStoppingClients(od.epoch)
 	for _, n := range stopped {
 		// A life without a process serves no client, and would start during the wait.
 		if client := clients[n]; client != nil && n.life.Spawned && !n.life.Halted {
-			t.setOrderedStop(n, orderedStop{Command: t.epoch, Client: client.path, Until: t.at.Time + dependency.MaxStopWait})
+			od.setOrderedStop(n, orderedStop{Command: od.epoch, Client: client.path, Until: od.at.Time + dependency.MaxStopWait})
 		}
 	}
 }
 
 // updateClientWaits ends the waits that are overdue, or whose last client has exited. It searches the tree again only when
 // the client that a life has stored is gone.
-func (t *Tree) updateClientWaits() {
+func (od *orders) updateClientWaits() {
 	var found map[tree.Epoch]map[*node]*node
-	for _, n := range t.listClientWaits() {
+	for _, n := range od.queue.listClientWaits() {
 		stop := *n.life.Stop
-		switch client := t.byPath[stop.Client]; {
-		case t.at.Time >= stop.Until || n.parent == nil:
-			t.setOrderedStop(n, orderedStop{Command: stop.Command})
+		switch client := od.nodes.byPath[stop.Client]; {
+		case od.at.Time >= stop.Until || n.parent == nil:
+			od.setOrderedStop(n, orderedStop{Command: stop.Command})
 			continue
 		case client != nil && client.life.isStoppedBy(stop.Command):
 			continue
@@ -76,20 +76,20 @@ func (t *Tree) updateClientWaits() {
 			found = make(map[tree.Epoch]map[*node]*node)
 		}
 		if found[stop.Command] == nil {
-			found[stop.Command] = t.findStoppingClients(stop.Command)
+			found[stop.Command] = od.findStoppingClients(stop.Command)
 		}
 		next := orderedStop{Command: stop.Command}
 		if client := found[stop.Command][n]; client != nil {
 			next.Client, next.Until = client.path, stop.Until
 		}
-		t.setOrderedStop(n, next)
+		od.setOrderedStop(n, next)
 	}
 }
 
 // listClientWaits returns the workers that wait for a client. releaseOrders checks them in each Step, so they are in one of
 // its two queues.
-func (t *Tree) listClientWaits() (waiting []*node) {
-	for _, queue := range [][]*node{t.orderQueue, t.blocked[blocker{kind: byNextStep}]} {
+func (oq *orderQueue) listClientWaits() (waiting []*node) {
+	for _, queue := range [][]*node{oq.due, oq.blocked[blocker{kind: byNextStep}]} {
 		for _, n := range queue {
 			if n.life.waitsForClient() {
 				waiting = append(waiting, n)
@@ -100,8 +100,8 @@ func (t *Tree) listClientWaits() (waiting []*node) {
 }
 
 // nextClientWaitEnd returns the first cluster time at which a worker has waited long enough for its clients.
-func (t *Tree) nextClientWaitEnd() (at time.Duration, ok bool) {
-	for _, n := range t.listClientWaits() {
+func (oq *orderQueue) nextClientWaitEnd() (at time.Duration, ok bool) {
+	for _, n := range oq.listClientWaits() {
 		if until := n.life.Stop.Until; !ok || until < at {
 			at, ok = until, true
 		}
@@ -110,25 +110,25 @@ func (t *Tree) nextClientWaitEnd() (at time.Duration, ok bool) {
 }
 
 // findStoppingClients returns one client that is still stopping for each worker of a command that has such a client.
-func (t *Tree) findStoppingClients(command tree.Epoch) map[*node]*node {
-	// The vertex index[n] stands for n with all workers below it. The vertex t.size+index[n] stands for the workers that the
+func (od *orders) findStoppingClients(command tree.Epoch) map[*node]*node {
+	// The vertex index[n] stands for n with all workers below it. The vertex size+index[n] stands for the workers that the
 	// strategies start before n.
-	nodes, index, needs := make([]*node, 0, t.size), make(map[*node]int, t.size), make(dependency.Graph, 2*t.size)
-	t.root.walk(func(n *node) { index[n], nodes = len(nodes), append(nodes, n) })
+	nodes, index, needs := make([]*node, 0, od.nodes.size), make(map[*node]int, od.nodes.size), make(dependency.Graph, 2*od.nodes.size)
+	od.nodes.root.walk(func(n *node) { index[n], nodes = len(nodes), append(nodes, n) })
 	var clients []int
-	t.root.walk(func(n *node) {
-		own, earlier := index[n], t.size+index[n]
+	od.nodes.root.walk(func(n *node) {
+		own, earlier := index[n], od.nodes.size+index[n]
 		if s := n.parent; s != nil {
-			needs[index[s]], needs[earlier] = append(needs[index[s]], own), []int{t.size + index[s]}
+			needs[index[s]], needs[earlier] = append(needs[index[s]], own), []int{od.nodes.size + index[s]}
 			if s.strategy.Ordered() && n.pos > 0 {
 				previous := index[s.children[n.pos-1]]
-				needs[earlier] = []int{previous, t.size + previous}
+				needs[earlier] = []int{previous, od.nodes.size + previous}
 			}
 		}
 		if !n.isWorker() {
 			return
 		}
-		for _, named := range t.listNamedChildren(n) {
+		for _, named := range od.nodes.listNamedChildren(n) {
 			needs[own] = append(needs[own], index[named])
 		}
 		if len(needs[own]) > 0 && n.life.isStoppedBy(command) {
@@ -137,7 +137,7 @@ func (t *Tree) findStoppingClients(command tree.Epoch) map[*node]*node {
 		needs[own] = append(needs[own], earlier)
 	})
 	found := make(map[*node]*node)
-	for i, client := range needs.FindClients(clients)[:t.size] {
+	for i, client := range needs.FindClients(clients)[:od.nodes.size] {
 		if client != dependency.NoClient && nodes[i].life.isStoppedBy(command) {
 			found[nodes[i]] = nodes[client]
 		}
@@ -145,16 +145,16 @@ func (t *Tree) findStoppingClients(command tree.Epoch) map[*node]*node {
 	return found
 }
 
-func (t *Tree) hasNamedChildren(n *node) bool { return len(t.listNamedChildren(n)) > 0 }
+func (ni *nodeIndex) hasNamedChildren(n *node) bool { return len(ni.listNamedChildren(n)) > 0 }
 
 // listNamedChildren returns the children of this tree that the worker n names in StartsAfter or Uses.
-func (t *Tree) listNamedChildren(n *node) (named []*node) {
+func (ni *nodeIndex) listNamedChildren(n *node) (named []*node) {
 	for _, on := range n.spec.StartsAfter {
-		named = append(named, t.siblingOf(n.childInSpec(), on.ID))
+		named = append(named, ni.siblingOf(n.childInSpec(), on.ID))
 	}
 	for _, use := range n.spec.Program.Used() {
 		path, _, _ := strings.Cut(use, ":")
-		named = append(named, t.byPath[path])
+		named = append(named, ni.byPath[path])
 	}
 	return slices.DeleteFunc(named, func(y *node) bool { return y == nil || y.parent == nil })
 }

@@ -12,7 +12,7 @@ import (
 func (p player) expectSignalled(want string) {
 	p.t.Helper()
 	var got []string
-	for _, n := range p.tree.root.workersInSubtree() {
+	for _, n := range p.tree.nodes.root.workersInSubtree() {
 		if n.life.orderedAction() == tree.Halt {
 			got = append(got, strings.TrimPrefix(n.path, "t/"))
 		}

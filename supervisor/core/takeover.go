@@ -13,8 +13,8 @@ import (
 // that, it is not restarted.
 
 // lingeringAt returns the worker that lingers at the path of a set of instances, or nil.
-func (t *Tree) lingeringAt(path string) *node {
-	if n := t.outgoing[path]; n != nil && n.life.Lingers {
+func (ni *nodeIndex) lingeringAt(path string) *node {
+	if n := ni.outgoing[path]; n != nil && n.life.Lingers {
 		return n
 	}
 	return nil
@@ -22,25 +22,25 @@ func (t *Tree) lingeringAt(path string) *node {
 
 // needsTakeover reports whether the single worker n, whose path now belongs to a supervisor, must linger.
 func (e *edit) needsTakeover(n *node) bool {
-	t, s := e.t, e.t.byPath[n.path]
-	if t.oldRulesLackTakeovers() {
+	s := e.nodes.byPath[n.path]
+	if e.oldRulesLackTakeovers() {
 		return false
 	}
-	if !n.life.isServing() || !t.mayOverlapWithInstances(n) || len(s.children) == 0 {
+	if !n.life.isServing() || !e.forms.mayOverlapWithInstances(n) || len(s.children) == 0 {
 		return false
 	}
 	instance := s.children[0]
-	_, policy := t.nearestUpdatePolicy(instance)
-	if e.cause.Kind == tree.CauseOperator || policy != nil && t.startsFirst(instance, *policy) {
+	_, policy := e.nodes.nearestUpdatePolicy(instance)
+	if e.cause.Kind == tree.CauseOperator || policy != nil && e.extras.startsFirst(instance, *policy) {
 		return true
 	}
-	mayMixPrograms := policy != nil || t.sameProgram(n.spec.Program, instance.spec.Program)
-	return t.spec.HasServiceRules() && len(s.children) > 1 && mayMixPrograms
+	mayMixPrograms := policy != nil || e.sameProgram(n.spec.Program, instance.spec.Program)
+	return e.nodes.spec.HasServiceRules() && len(s.children) > 1 && mayMixPrograms
 }
 
 // mayOverlapWithInstances reports whether the path of the outgoing worker n has instances that may run beside it.
-func (t *Tree) mayOverlapWithInstances(n *node) bool {
-	s := t.byPath[n.path]
+func (fm *forms) mayOverlapWithInstances(n *node) bool {
+	s := fm.nodes.byPath[n.path]
 	if s == nil || !s.spec.Many() || s.spec.EachNode {
 		return false
 	}
@@ -48,42 +48,41 @@ func (t *Tree) mayOverlapWithInstances(n *node) bool {
 }
 
 // stopLingering lets the order to stop go to the outgoing worker n.
-func (t *Tree) stopLingering(n *node) {
+func (ls *lives) stopLingering(n *node) {
 	l := n.life
 	l.Lingers = false
-	t.setLife(n, l)
+	ls.setLife(n, l)
 }
 
 // stopAllLingering calls stopLingering for every worker that lingers.
-func (t *Tree) stopAllLingering() {
-	for _, n := range t.leavingNodes() {
+func (ls *lives) stopAllLingering() {
+	for _, n := range ls.nodes.leavingNodes() {
 		if n.life.Lingers {
-			t.stopLingering(n)
+			ls.stopLingering(n)
 		}
 	}
 }
 
 // reinstateLingering takes the lingering worker n back into the tree in place of its instances s, as in a rollback. Its
 // node has never had an order to stop it, so it keeps running.
-func (t *Tree) reinstateLingering(n, s *node) {
-	t.stopLingering(n)
+func (ls *lives) reinstateLingering(n, s *node) {
+	ls.stopLingering(n)
 	if s.down != "" {
 		return
 	}
 	l := n.life
 	l.Phase, l.Next, l.Then = tree.PhaseRunning, 0, ""
 	l.Spared = false
-	t.setLife(n, l)
+	ls.setLife(n, l)
 	n.parent = s.parent
 }
 
 // finishTakeovers stops the lingering workers that are no longer needed.
 func (p *schedule) finishTakeovers() {
-	t := p.t
-	for _, path := range slices.Sorted(maps.Keys(t.outgoing)) {
-		n, s := t.lingeringAt(path), t.byPath[path]
+	for _, path := range slices.Sorted(maps.Keys(p.nodes.outgoing)) {
+		n, s := p.nodes.lingeringAt(path), p.nodes.byPath[path]
 		if n != nil && (slices.ContainsFunc(s.children, (*node).endsTakeover) || !slices.ContainsFunc(s.children, p.mayTakeOver)) {
-			p.add(func() { t.stopLingering(n) })
+			p.add(func() { p.lives.stopLingering(n) })
 		}
 	}
 }

@@ -89,7 +89,7 @@ func TestBadInput(t *testing.T) {
 		{tree.ChildEvent{}, tree.ErrUnknown},
 		{tree.ChildEvent{Path: "shop"}, tree.ErrStale},
 		{tree.ChildEvent{Path: "shop/a"}, tree.ErrStale},
-		{tree.ChildEvent{Path: "shop/a", Epoch: r.tree.byPath["shop/a"].life.Epoch}, tree.ErrRefused},
+		{tree.ChildEvent{Path: "shop/a", Epoch: r.tree.nodes.byPath["shop/a"].life.Epoch}, tree.ErrRefused},
 		{tree.Assign{}, tree.ErrUnknown},
 		{tree.Assign{Path: "shop/a"}, tree.ErrStale},
 		{tree.Start{}, tree.ErrUnknown},

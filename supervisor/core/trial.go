@@ -20,39 +20,39 @@ import (
 const minTrialDelay = 5 * time.Second
 
 // runsUnprovenChange reports whether n runs a change that is being rolled out, or gets one with its next process.
-func (t *Tree) runsUnprovenChange(n *node) bool {
-	if t.oldRulesCountEveryFailure() {
+func (tr *trials) runsUnprovenChange(n *node) bool {
+	if tr.oldRulesCountEveryFailure() {
 		return false
 	}
 	switch {
-	case n.watch != nil, n.plannedRestart() != nil, t.hasSiblingWithChangedFile(n):
+	case n.watch != nil, n.plannedRestart() != nil, tr.plans.hasSiblingWithChangedFile(n):
 		return true
-	case !t.isInRollout(n):
+	case !tr.updates.isInRollout(n):
 		return false
 	case n.nextSpec != nil:
-		return t.rollout.Phase == tree.RolloutReverting || n.waitsForSecret()
+		return tr.updates.rollout.Phase == tree.RolloutReverting || n.waitsForSecret()
 	}
-	return n.hasStandIns() && t.hasInstanceInRollout(n.parent)
+	return n.hasStandIns() && tr.extras.hasInstanceInRollout(n.parent)
 }
 
 // hasSiblingWithChangedFile reports whether n is an instance of a child whose restarts for a changed file are not
 // finished. If n has started since the change, it runs with the new file although it has had no turn.
-func (t *Tree) hasSiblingWithChangedFile(n *node) bool {
-	return len(t.planned) > 0 && n.hasStandIns() && slices.ContainsFunc(n.parent.children, func(y *node) bool {
+func (pl *plans) hasSiblingWithChangedFile(n *node) bool {
+	return len(pl.planned) > 0 && n.hasStandIns() && slices.ContainsFunc(n.parent.children, func(y *node) bool {
 		return y.plannedRestart() != nil && y.plannedRestart().Cause.Kind == tree.CauseFiles
 	})
 }
 
 // restartOnTrial restarts the worker n, which has failed with an unproven change. The back-off comes from n's history,
 // since its restart window does not have these restarts. Failures from before the change do not lengthen it.
-func (t *Tree) restartOnTrial(n *node, cause tree.Cause) {
-	before, earlier := t.pruneWindow(n), 0
-	for _, d := range t.appendHistory(n, nil) {
+func (sv *supervision) restartOnTrial(n *node, cause tree.Cause) {
+	before, earlier := sv.reservations.pruneWindow(n), 0
+	for _, d := range sv.journal.appendHistory(n, nil) {
 		switch {
 		case d.Verdict != tree.VerdictRestart:
 		case endsRetries(string(d.Cause.Kind)):
 			earlier = 0
-		case d.Cause.Kind == cause.Kind && d.Time+d.Delay >= t.at.Time-before.Period:
+		case d.Cause.Kind == cause.Kind && d.Time+d.Delay >= sv.at.Time-before.Period:
 			earlier += d.Times()
 		}
 	}
@@ -60,25 +60,25 @@ func (t *Tree) restartOnTrial(n *node, cause tree.Cause) {
 	if earlier >= before.Max {
 		delay = max(delay, minTrialDelay)
 	}
-	delay, _ = t.rateLimitDelay(n, delay)
-	t.storeDecision(n, tree.Decision{
-		Stamp: t.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: t.epoch, Node: n.life.Node, Cause: cause,
+	delay, _ = sv.rateLimitDelay(n, delay)
+	sv.journal.storeDecision(n, tree.Decision{
+		Stamp: sv.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: sv.epoch, Node: n.life.Node, Cause: cause,
 		Before: before, After: before, Delay: delay, Sentence: string(newMessage("restart.trial")),
 	})
 	n.life.Restarts++
 	r := startOptions{stay: true, reason: n.startReason(cause, string(tree.CauseCrash))}
 	if delay > 0 {
-		r.notBefore = t.at.Time + delay
+		r.notBefore = sv.at.Time + delay
 	}
-	t.startNextLife(n, r)
+	sv.lives.startNextLife(n, r)
 }
 
 // describeMissedDeadline says why n, which does not serve or has not finished, has failed its trial.
-func (t *Tree) describeMissedDeadline(n *node, p tree.UpdatePolicy) text {
-	if n.life.Away && !t.needsNoTrial(n) {
+func (up *updates) describeMissedDeadline(n *node, p tree.UpdatePolicy) text {
+	if n.life.Away && !up.needsNoTrial(n) {
 		return newMessage("not-up.away", durationText(p.Deadline))
 	}
-	if t.mustFinish(n) {
+	if up.startOrder.mustFinish(n) {
 		return newMessage("order.unfinished", durationText(p.Deadline))
 	}
 	if r := n.life.Readiness; r != nil {
@@ -87,14 +87,10 @@ func (t *Tree) describeMissedDeadline(n *node, p tree.UpdatePolicy) text {
 	return newMessage("not-up", durationText(p.Deadline))
 }
 
-// SetLostCheck gives later Steps a function that reports whether the child behind an address is down because its node
-// was lost. The result must depend only on replicated data.
-func (t *Tree) SetLostCheck(isLost func(use string) bool) { t.isLost = isLost }
-
 // blameLostNode returns why a lost node is to blame that n has reached its restart limit, or "" if none is, or if
 // n's on_exhausted retries it anyway.
-func (t *Tree) blameLostNode(n *node, before tree.Budget) text {
-	if t.oldRulesCountEveryFailure() {
+func (n *node) blameLostNode(env *stepEnv, before tree.Budget) text {
+	if env.oldRulesCountEveryFailure() {
 		return ""
 	}
 	if x := n.spec.OnExhausted; !n.isWorker() || x != nil && x.RetryAfter > 0 {
@@ -104,7 +100,7 @@ func (t *Tree) blameLostNode(n *node, before tree.Budget) text {
 		return newMessage("delayed.reserved")
 	}
 	for _, use := range n.spec.Program.Used() {
-		if t.isLost != nil && t.isLost(use) {
+		if env.isLost != nil && env.isLost(use) {
 			return newMessage("delayed.lost", text(use))
 		}
 	}
@@ -113,32 +109,32 @@ func (t *Tree) blameLostNode(n *node, before tree.Budget) text {
 
 // restartWhenAllowed restarts n as soon as enough restarts have left its window, and counts the restart at that time.
 // So the limit holds, even if a disconnected node makes all the restarts that are reserved for it (P3).
-func (t *Tree) restartWhenAllowed(n *node, cause tree.Cause, before tree.Budget, elsewhere bool, why text) {
-	t.backdateEarlyRestart(n)
-	window, at := n.mutableWindow(), t.at.Time+before.Period
+func (sv *supervision) restartWhenAllowed(n *node, cause tree.Cause, before tree.Budget, elsewhere bool, why text) {
+	n.backdateEarlyRestart(sv.at.Time)
+	window, at := n.mutableWindow(), sv.at.Time+before.Period
 	expiring := before.Used + before.Held - before.Max + 1
 	if expiring <= before.Used {
 		at = (*window)[expiring-1] + before.Period
 	}
-	at = t.at.Time + max((at-t.at.Time).Truncate(time.Second)+time.Second, n.parent.policy.Backoff.Duration(before.Used))
+	at = sv.at.Time + max((at-sv.at.Time).Truncate(time.Second)+time.Second, n.parent.policy.Backoff.Duration(before.Used))
 	*window = slices.Delete(*window, 0, min(expiring, before.Used))
 	if before.Max > 0 {
 		insertSorted(window, at)
 	}
 	n.countRestartInTally()
-	t.restartAfterExactDelay(n, cause, before, at-t.at.Time, elsewhere, why)
+	sv.restartAfterExactDelay(n, cause, before, at-sv.at.Time, elsewhere, why)
 }
 
 // backdateEarlyRestart moves times in n's restart window that lie in the future to the present. n has just failed, so
 // it has run: a move or an update has ended its wait early. In a shared window, such a time may belong to a sibling
 // that still waits, so it stays.
-func (t *Tree) backdateEarlyRestart(n *node) {
+func (n *node) backdateEarlyRestart(now time.Duration) {
 	if n.parent.policy.Shared() {
 		return
 	}
 	window := *n.mutableWindow()
 	for i := range window {
-		window[i] = min(window[i], t.at.Time)
+		window[i] = min(window[i], now)
 	}
 }
 

@@ -17,9 +17,30 @@ import (
 // A schedule lists what is due without changing the tree. NextAt uses it to tell the leader when to propose an
 // Advance, and takeTurns carries it out. So an Advance is due exactly if it would change something.
 
+// turns plans restarts and moves, and begins them and the updates of a rollout when they are admitted.
+type turns struct {
+	*basics
+	named       *namedPools
+	hosts       *hostIndex
+	plans       *plans
+	otherTrees  *otherTrees
+	startOrder  *startOrder
+	extras      *extraInstances
+	updates     *updates
+	compose     *composeProject
+	pools       *pools
+	waits       *deployWaits
+	trials      *trials
+	lives       *lives
+	jobs        *jobs
+	supervision *supervision
+	editor      *editor
+	updater     *updater
+}
+
 // schedule is what is due at one cluster time.
 type schedule struct {
-	t   *Tree
+	*turns
 	now time.Duration
 	// inStep is set during a Step, which decides only once about each worker.
 	inStep bool
@@ -42,8 +63,8 @@ func (p *schedule) add(action func()) { p.actions = append(p.actions, action) }
 
 // scheduleAt returns what is due at the cluster time now. Each stage depends on the results of the stages before, so
 // the schedule ends with the first stage that has something to do.
-func (t *Tree) scheduleAt(now time.Duration, inStep bool) *schedule {
-	p := &schedule{t: t, now: now, inStep: inStep}
+func (tn *turns) scheduleAt(now time.Duration, inStep bool) *schedule {
+	p := &schedule{turns: tn, now: now, inStep: inStep}
 	stages := []func(){
 		p.finishPlanned, p.finishTakeovers, p.removeExtras, p.changeForms, p.chooseUpdates, p.chooseRestarts,
 		p.chooseMoves, p.haltAfterCanaries, p.trackStall,
@@ -56,17 +77,17 @@ func (t *Tree) scheduleAt(now time.Duration, inStep bool) *schedule {
 	return p
 }
 
-func (t *Tree) hasTurnsToTake() bool {
-	if t.oldRulesLackTurns() {
+func (tn *turns) hasTurnsToTake() bool {
+	if tn.oldRulesLackTurns() {
 		return false
 	}
-	return !t.deleting && (t.rollout.isProgressing() || len(t.planned)+len(t.extras)+len(t.outgoing) > 0)
+	return !tn.nodes.deleting && (tn.updates.rollout.isProgressing() || len(tn.plans.planned)+len(tn.extras.counts)+len(tn.nodes.outgoing) > 0)
 }
 
 // nextTurnAt returns the first cluster time at which a schedule has something to do.
-func (t *Tree) nextTurnAt() (at time.Duration, ok bool) {
-	for t.hasTurnsToTake() {
-		p := t.scheduleAt(at, false)
+func (tn *turns) nextTurnAt() (at time.Duration, ok bool) {
+	for tn.hasTurnsToTake() {
+		p := tn.scheduleAt(at, false)
 		if len(p.actions) > 0 || p.wakeAt == 0 {
 			return at, len(p.actions) > 0
 		}
@@ -76,35 +97,35 @@ func (t *Tree) nextTurnAt() (at time.Duration, ok bool) {
 }
 
 // takeTurns does everything that is due now, and completes the rollout if nothing is left of it.
-func (t *Tree) takeTurns() {
-	for t.hasTurnsToTake() {
-		actions := t.scheduleAt(t.at.Time, true).actions
+func (tn *turns) takeTurns() {
+	for tn.hasTurnsToTake() {
+		actions := tn.scheduleAt(tn.at.Time, true).actions
 		if len(actions) == 0 {
 			break
 		}
 		for _, do := range actions {
 			do()
 		}
-		t.dropFinishedGroups()
-		t.markChanged(t.root)
+		tn.updates.dropFinishedGroups()
+		tn.changes.markChanged(tn.nodes.root)
 	}
-	if t.rollout.isActive() && !t.hasUpdatesLeft() && t.findAwaitedMigration() == nil {
-		t.completeRollout()
+	if tn.updates.rollout.isActive() && !tn.compose.hasUpdatesLeft() && tn.waits.findAwaitedMigration() == nil {
+		tn.updates.completeRollout()
 	}
 }
 
 // isBlocked reports whether n cannot have a turn now, whatever the other workers do.
 func (p *schedule) isBlocked(n *node) bool {
-	return n.isUpdateBlocked() || p.t.startsBlocked && n.life.isActive()
+	return n.isUpdateBlocked() || p.otherTrees.startsBlocked && n.life.isActive()
 }
 
 // brokenFirst returns the workers that do not serve, followed by those that do. Finished workers keep their place
 // among those that serve.
-func (t *Tree) brokenFirst(workers []*node) []*node {
+func (tr *trials) brokenFirst(workers []*node) []*node {
 	sorted := make([]*node, 0, len(workers))
 	for _, healthy := range []bool{false, true} {
 		for _, n := range workers {
-			if healthy == t.keepsItsPlace(n) {
+			if healthy == tr.keepsItsPlace(n) {
 				sorted = append(sorted, n)
 			}
 		}
@@ -113,69 +134,68 @@ func (t *Tree) brokenFirst(workers []*node) []*node {
 }
 
 // keepsItsPlace reports whether n takes its turn in start order, and not ahead of the others as a broken worker.
-func (t *Tree) keepsItsPlace(n *node) bool {
-	if t.oldRulesLackUpdateOrder() {
+func (tr *trials) keepsItsPlace(n *node) bool {
+	if tr.oldRulesLackUpdateOrder() {
 		return n.life.isServing()
 	}
-	return n.life.isServing() && !t.wasFailing(n) || n.life.hasFinished()
+	return n.life.isServing() && !tr.wasFailing(n) || n.life.hasFinished()
 }
 
 // offerTurn gives n its turn if the rule admits it. If n needs an extra instance first, offerTurn adds the one that
 // extra describes. The result says whether n has used up a place among the workers on trial.
 func (p *schedule) offerTurn(n *node, answer admission, begin func(), extra extraRequest) bool {
 	switch {
-	case answer == admitted && p.inStep && p.t.isRenewedInThisStep(n): // the next Advance begins its turn
+	case answer == admitted && p.inStep && p.isRenewedInThisStep(n): // the next Advance begins its turn
 	case answer == admitted:
 		p.add(begin)
 	case answer == needsExtra && p.hasJustRemovedWorker(): // the extra instance may need its path
 	case answer == needsExtra:
 		s := n.parent
-		p.add(func() { p.t.addExtra(s, extra) })
+		p.add(func() { p.addExtra(s, extra) })
 	}
 	return answer != mustWait
 }
 
 // hasJustRemovedWorker reports whether this Step has removed a worker, and so cannot start it again.
 func (p *schedule) hasJustRemovedWorker() bool {
-	if p.t.oldRulesLackDeployRules() {
+	if p.oldRulesLackDeployRules() {
 		return false
 	}
-	return p.inStep && slices.ContainsFunc(p.t.leavingNodes(), p.t.isRenewedInThisStep)
+	return p.inStep && slices.ContainsFunc(p.nodes.leavingNodes(), p.isRenewedInThisStep)
 }
 
 // chooseUpdates chooses the workers of the rollout to update next.
 func (p *schedule) chooseUpdates() {
-	t := p.t
-	if !t.rollout.isProgressing() {
+	if !p.updates.rollout.isProgressing() {
 		return
 	}
 	var order *updateOrder // computed when it is first needed
-	conditions := t.newSearch()
-	for _, w := range t.rolloutGroups {
-		free := t.freePlaces(w)
+	conditions := p.waits.newSearch()
+	for _, w := range p.updates.groups {
+		free := p.updates.freePlaces(w)
 		if p.skipNamedTrials(w, conditions) || free <= 0 || p.putFailingOnTrial(w) {
 			continue
 		}
 		if order == nil {
-			order = new(t.currentUpdateOrder())
+			order = new(p.updates.currentUpdateOrder())
 		}
 		onTrial := w.countOnTrialByChild()
-		for _, n := range t.brokenFirst(t.listCandidates(w)) {
+		for _, n := range p.trials.brokenFirst(p.trials.listCandidates(w)) {
 			if free == 0 {
 				break
 			}
 			if order.holdsBack(n) || conditions.holdsBack(n) || onTrial[n.childInSpec()] >= w.policy.Parallel {
 				continue
 			}
-			if t.isUpdatePostponed(n) {
+			if p.compose.isUpdatePostponed(n) {
 				continue
 			}
-			if p.isBlocked(n) || t.isExtra(n) && n.life.isServing() && t.hasInstanceInRollout(n.parent) {
+			if p.isBlocked(n) || p.extras.isExtra(n) && n.life.isServing() && p.extras.hasInstanceInRollout(n.parent) {
 				continue // such an extra instance is about to be removed
 			}
 			// A worker that waits for an early copy takes its place too, so that later workers do not overtake it.
-			taken := boolToInt(t.waitsForEarlyCopy(n) || p.offerTurn(n, p.admit(n, w.policy, false), func() { t.updateWaitingChild(n) }, extraRequest{forUpdate: true}))
-			if n.life.isServing() || !t.holdsUpNobody(n) {
+			taken := boolToInt(p.updates.waitsForEarlyCopy(n) || p.offerTurn(n, p.admit(n, w.policy, false), func() { p.updater.updateWaitingChild(n) }, extraRequest{forUpdate: true}))
+			if n.life.isServing() || !p.trials.holdsUpNobody(n) {
 				free -= taken
 				onTrial[n.childInSpec()] += taken
 			}
@@ -184,11 +204,11 @@ func (p *schedule) chooseUpdates() {
 }
 
 // isUpdatePostponed reports whether n gets no turn for its update because of a migration or a change of form.
-func (t *Tree) isUpdatePostponed(n *node) bool {
-	if t.oldRulesLackDeployRules() {
-		return t.isProtected(n)
+func (cp *composeProject) isUpdatePostponed(n *node) bool {
+	if cp.oldRulesLackDeployRules() {
+		return cp.isProtected(n)
 	}
-	return t.isProtected(n) || t.hasOldForm(n) || t.hasPostponedSkip(n)
+	return cp.isProtected(n) || cp.hasOldForm(n) || cp.hasPostponedSkip(n)
 }
 
 // countOnTrialByChild is like countOnTrial, for each child of the tree file.
@@ -201,13 +221,13 @@ func (w *rolloutGroup) countOnTrialByChild() map[*node]int {
 }
 
 // freePlaces returns how many more workers of the group may be updated now.
-func (t *Tree) freePlaces(w *rolloutGroup) int {
+func (up *updates) freePlaces(w *rolloutGroup) int {
 	free := w.policy.Parallel - w.countOnTrial()
 	if w.policy.PerChild {
 		free = len(w.waiting)
 	}
-	if t.hasCanaries(w) {
-		free = min(free, w.policy.Canary-t.rollout.Begun[w.supervisor.path])
+	if up.hasCanaries(w) {
+		free = min(free, w.policy.Canary-up.rollout.Begun[w.supervisor.path])
 	}
 	return free
 }
@@ -215,24 +235,24 @@ func (t *Tree) freePlaces(w *rolloutGroup) int {
 // putFailingOnTrial puts an instance on trial again if it has the new spec and has stopped serving, while other
 // instances of its child still wait for the update. So the update fails if the instance does not recover.
 func (p *schedule) putFailingOnTrial(w *rolloutGroup) (found bool) {
-	t, seen := p.t, make(map[*node]bool)
+	seen := make(map[*node]bool)
 	for _, waiting := range w.waiting {
 		s := waiting.parent
-		if t.rollout.Phase != tree.RolloutUpdating || !waiting.hasStandIns() || seen[s] {
+		if p.updates.rollout.Phase != tree.RolloutUpdating || !waiting.hasStandIns() || seen[s] {
 			continue
 		}
 		seen[s] = true
 		holdsUpOthers := func(n *node) bool {
-			if t.wasFailing(n) { // it was left behind, but another instance may have recovered since
-				return !t.goesBack() && t.hasWorkingInstanceWaiting(s, p.hasReached)
+			if p.trials.wasFailing(n) { // it was left behind, but another instance may have recovered since
+				return !p.updates.goesBack() && p.trials.hasWorkingInstanceWaiting(s, p.hasReached)
 			}
-			return !t.isExtra(n)
+			return !p.extras.isExtra(n)
 		}
 		for _, n := range s.children {
 			isUpdated := n.nextSpec == nil && n.watch == nil
 			if isUpdated && n.shouldServe() && !n.life.isServing() && !n.isUpdateBlocked() && holdsUpOthers(n) {
 				found = true
-				p.add(func() { t.repeatTrial(n) })
+				p.add(func() { p.updates.repeatTrial(n) })
 			}
 		}
 	}
@@ -246,9 +266,9 @@ type trialGroup struct {
 	files string
 }
 
-func (t *Tree) trialGroupOf(n *node) (trialGroup, tree.UpdatePolicy) {
+func (tn *turns) trialGroupOf(n *node) (trialGroup, tree.UpdatePolicy) {
 	cause := n.plannedRestart().Cause.Kind
-	owner, policy := t.plannedPolicy(n, cause)
+	owner, policy := tn.nodes.plannedPolicy(n, cause)
 	g := trialGroup{owner: owner, cause: cause}
 	if cause == tree.CauseFiles {
 		g.files = strings.Join(n.spec.Program.WatchFiles, "\x00")
@@ -258,57 +278,56 @@ func (t *Tree) trialGroupOf(n *node) (trialGroup, tree.UpdatePolicy) {
 
 // chooseRestarts chooses the planned restarts to begin next.
 func (p *schedule) chooseRestarts() {
-	t, onTrial := p.t, make(map[trialGroup]int)
+	onTrial := make(map[trialGroup]int)
 	var waiting []*node
-	for _, n := range t.plannedWorkers() {
+	for _, n := range p.plans.plannedWorkers() {
 		switch r := n.plannedRestart(); {
 		case r == nil:
 		case !n.hasBegunRestart():
 			waiting = append(waiting, n)
 		case !n.hasDownAncestor() && !(r.Failed != "" && r.Cause.Kind == tree.CauseOperator): // that rolling restart is over
-			g, _ := t.trialGroupOf(n)
+			g, _ := p.trialGroupOf(n)
 			onTrial[g]++
 		}
 	}
-	for _, n := range t.brokenFirst(waiting) {
-		g, policy := t.trialGroupOf(n)
+	for _, n := range p.trials.brokenFirst(waiting) {
+		g, policy := p.trialGroupOf(n)
 		if onTrial[g] >= policy.Parallel || p.isBlocked(n) || n.life.isServing() && n.waitsForSecret() {
 			continue
 		}
 		extra := extraRequest{restart: &n.plannedRestart().Cause}
-		onTrial[g] += boolToInt(p.offerTurn(n, p.admit(n, policy, false), func() { t.beginRestart(n) }, extra))
+		onTrial[g] += boolToInt(p.offerTurn(n, p.admit(n, policy, false), func() { p.beginRestart(n) }, extra))
 	}
 }
 
 // chooseMoves chooses the planned moves to begin next. A move starts the worker with the current secrets and files, so
 // a worker that serves with older ones moves only after it has had its turn for these.
 func (p *schedule) chooseMoves() {
-	t := p.t
-	waiting := slices.DeleteFunc(t.plannedWorkers(), func(n *node) bool { return n.plannedMove() == nil || n.hasBegunMove() })
+	waiting := slices.DeleteFunc(p.plans.plannedWorkers(), func(n *node) bool { return n.plannedMove() == nil || n.hasBegunMove() })
 	var moving []*node
-	for _, n := range t.brokenFirst(waiting) {
+	for _, n := range p.trials.brokenFirst(waiting) {
 		if p.isBlocked(n) || n.life.isServing() && n.waitsForUntriedChange() {
 			continue
 		}
 		cause := n.plannedMove().Cause.Kind
-		_, policy := t.plannedPolicy(n, cause)
+		_, policy := p.nodes.plannedPolicy(n, cause)
 		answer := admitted
 		if !n.movesWithGroup() || cause != tree.CauseDrain && cause != tree.CauseOperator {
-			answer = p.admit(n, policy, cause == tree.CauseDrain && !t.spec.HasServiceRules())
+			answer = p.admit(n, policy, cause == tree.CauseDrain && !p.nodes.spec.HasServiceRules())
 		}
 		switch {
 		case answer != admitted:
 			p.offerTurn(n, answer, nil, extraRequest{})
-		case !p.inStep || !t.isRenewedInThisStep(n):
+		case !p.inStep || !p.isRenewedInThisStep(n):
 			moving = append(moving, n)
 		}
 	}
 	if len(moving) > 0 {
-		p.add(func() { t.beginMoves(moving) })
+		p.add(func() { p.beginMoves(moving) })
 	}
 }
 
 // plannedWorkers lists the workers that have a planned restart or move, in start order.
-func (t *Tree) plannedWorkers() []*node {
-	return slices.SortedFunc(maps.Keys(t.planned), compareStartOrder)
+func (pl *plans) plannedWorkers() []*node {
+	return slices.SortedFunc(maps.Keys(pl.planned), compareStartOrder)
 }

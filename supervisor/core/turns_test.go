@@ -120,8 +120,8 @@ func (r *rig) discardCaseWithDeadExtra() {
 	if !isRandom || r.tree.level >= deployLevel {
 		return
 	}
-	r.tree.root.walk(func(n *node) {
-		if r.tree.isExtra(n) && n.life.Then == phaseRemoved {
+	r.tree.nodes.root.walk(func(n *node) {
+		if r.tree.extras.isExtra(n) && n.life.Then == phaseRemoved {
 			rt.Skip("the extra instance was removed by the same input")
 		}
 	})
@@ -130,8 +130,8 @@ func (r *rig) discardCaseWithDeadExtra() {
 // servingInstances returns the instances that serve and have no turn yet.
 func servingInstances(t *Tree) map[*node]bool {
 	all := make(map[*node]bool)
-	t.root.walk(func(n *node) {
-		if n.instanceParentPath() != "" && n.home == "" && n.life.isServing() && n.watch == nil && !t.isExtra(n) {
+	t.nodes.root.walk(func(n *node) {
+		if n.instanceParentPath() != "" && n.home == "" && n.life.isServing() && n.watch == nil && !t.extras.isExtra(n) {
 			all[n] = true
 		}
 	})
@@ -147,18 +147,18 @@ func (r *rig) checkTurns(served map[*node]bool, ds []tree.Decision) {
 		return
 	}
 	for _, d := range ds {
-		n := r.tree.byPath[d.Path]
+		n := r.tree.nodes.byPath[d.Path]
 		if !served[n] || n.parent == nil || n.isNamed() || n.life.isServing() || d.Verdict != tree.VerdictRestart && d.Verdict != tree.VerdictMove {
 			continue
 		}
-		_, policy := r.tree.nearestUpdatePolicy(n)
-		if policy == nil || r.tree.rollout != nil && r.tree.rollout.Phase != tree.RolloutUpdating || r.tree.InOrder(n.path) {
+		_, policy := r.tree.nodes.nearestUpdatePolicy(n)
+		if policy == nil || r.tree.updates.rollout != nil && r.tree.updates.rollout.Phase != tree.RolloutUpdating || r.tree.InOrder(n.path) {
 			continue // a rollback has the policies of another spec, and a group restarts as a whole
 		}
 		down := 0
 		for _, y := range n.parent.children {
-			down += boolToInt(!r.tree.isExtra(y) && y.shouldServe() && !y.life.isServing() && y.life.Phase != tree.PhasePending)
-			down -= boolToInt(r.tree.isExtra(y) && y.life.isServing())
+			down += boolToInt(!r.tree.extras.isExtra(y) && y.shouldServe() && !y.life.isServing() && y.life.Phase != tree.PhasePending)
+			down -= boolToInt(r.tree.extras.isExtra(y) && y.life.isServing())
 		}
 		if down > policy.Parallel {
 			r.Fatalf("%d instances are out of service after %+v (P24): %+v", down, d, r.tree.Children())
@@ -179,8 +179,8 @@ func (w *walk) checkNothingPlanned() (isChecked bool) {
 			return false // that may keep the others waiting
 		}
 	}
-	if planned := w.tree.Planned(); len(planned)+len(w.tree.extras)+len(w.tree.outgoing) > 0 || w.tree.rollout.isActive() {
-		w.Fatalf("left: %+v, extra instances %v, rollout %+v: %+v", planned, w.tree.extras, w.tree.rollout, w.tree.Children())
+	if planned := w.tree.Planned(); len(planned)+len(w.tree.extras.counts)+len(w.tree.nodes.outgoing) > 0 || w.tree.updates.rollout.isActive() {
+		w.Fatalf("left: %+v, extra instances %v, rollout %+v: %+v", planned, w.tree.extras.counts, w.tree.updates.rollout, w.tree.Children())
 	}
 	return true
 }

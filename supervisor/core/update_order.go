@@ -17,17 +17,17 @@ type updateOrder struct {
 	firstWaiting, firstFinished map[*node]int
 }
 
-func (t *Tree) currentUpdateOrder() (o updateOrder) {
-	if t.oldRulesLackUpdateOrder() {
+func (up *updates) currentUpdateOrder() (o updateOrder) {
+	if up.oldRulesLackUpdateOrder() {
 		return o
 	}
-	if !t.rollout.isProgressing() || !slices.ContainsFunc(t.rolloutGroups, (*rolloutGroup).hasFinishedWaiting) {
+	if !up.rollout.isProgressing() || !slices.ContainsFunc(up.groups, (*rolloutGroup).hasFinishedWaiting) {
 		return o
 	}
 	o = updateOrder{firstWaiting: make(map[*node]int), firstFinished: make(map[*node]int)}
-	for _, w := range t.rolloutGroups {
+	for _, w := range up.groups {
 		for _, n := range w.waiting {
-			if n.isUpdateBlocked() || t.isExtra(n) {
+			if n.isUpdateBlocked() || up.extras.isExtra(n) {
 				continue
 			}
 			lowerFirstPositions(o.firstWaiting, n)
@@ -66,22 +66,22 @@ func (o updateOrder) holdsBack(n *node) bool {
 	return false
 }
 
-// holdBackAdded takes the workers that an update has added out of t.orderQueue until the next Step, if they must wait for
+// holdBackAdded takes the workers that an update has added out of the order queue until the next Step, if they must wait for
 // a finished worker.
-func (t *Tree) holdBackAdded() {
+func (od *orders) holdBackAdded() {
 	isAdded := func(n *node) bool {
 		return n.watch != nil && n.watch.New && n.life.Phase == tree.PhaseStarting && n.awaitsOrder()
 	}
-	if !slices.ContainsFunc(t.orderQueue, isAdded) {
+	if !slices.ContainsFunc(od.queue.due, isAdded) {
 		return
 	}
-	order := t.currentUpdateOrder()
-	t.orderQueue = slices.DeleteFunc(t.orderQueue, func(n *node) bool {
+	order := od.updates.currentUpdateOrder()
+	od.queue.due = slices.DeleteFunc(od.queue.due, func(n *node) bool {
 		if !isAdded(n) || !order.holdsBack(n) {
 			return false
 		}
 		n.inOrderQueue = false
-		t.blockOn(n, byNextStep, batch{})
+		od.queue.blockOn(n, byNextStep, batch{})
 		return true
 	})
 }

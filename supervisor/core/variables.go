@@ -10,9 +10,9 @@ func (t *Tree) Variables() []string { return t.compose.Variables }
 func (t *Tree) SetVariables(names []string) { t.compose.Variables = names }
 
 // variablesOfRevision returns the names of a previous revision, or the current names if that revision is not kept.
-func (t *Tree) variablesOfRevision(number int) []string {
-	if v := t.findVersion(number); v != nil {
+func (cp *composeProject) variablesOfRevision(number int) []string {
+	if v := cp.revisions.findVersion(number); v != nil {
 		return v.Variables
 	}
-	return t.compose.Variables
+	return cp.Variables
 }

@@ -13,6 +13,16 @@ import (
 // This file keeps the previous specs of a tree, so that an operator can roll back to them. It also records
 // how each revision came about. The manual calls a version of the spec a revision.
 
+// revisions keeps the previous specs, and numbers them.
+type revisions struct {
+	*basics
+
+	// versions are the previous specs that are kept, and edits counts all previous specs.
+	versions []Version
+	edits    int
+	origin   *Origin // of the current spec
+}
+
 // These limit the previous specs that are kept for one tree. Beyond them, the oldest spec is dropped.
 const (
 	MaxVersions     = 10
@@ -57,57 +67,50 @@ type Origin struct {
 func (o *Origin) Reason() string { return renderText(text(o.Failure)) }
 
 // Origin returns how the current spec came about, or nil if that is not known.
-func (t *Tree) Origin() *Origin { return t.origin }
+func (t *Tree) Origin() *Origin { return t.revisions.origin }
 
 // SetCreator records who created the tree, and with which message. Call it after the tree's first Step.
 func (t *Tree) SetCreator(by, message string) {
-	t.setOrigin(Origin{By: by, Message: message})
-	t.invalidateRest()
+	t.revisions.setOrigin(Origin{By: by, Message: message})
+	t.changes.invalidateRest()
 }
 
 // setOrigin records that the current step has created the current revision.
-func (t *Tree) setOrigin(o Origin) {
-	if t.oldRulesLackOrigins() {
+func (rv *revisions) setOrigin(o Origin) {
+	if rv.oldRulesLackOrigins() {
 		return
 	}
-	o.Index, o.At = t.at.Index, t.wall
-	t.origin = &o
+	o.Index, o.At = rv.at.Index, rv.wall
+	rv.origin = &o
 }
 
 // findVersion returns a previous revision, or nil if it is not kept.
-func (t *Tree) findVersion(number int) *Version {
-	if i := slices.IndexFunc(t.versions, func(v Version) bool { return v.Number == number }); i >= 0 {
-		return &t.versions[i]
+func (rv *revisions) findVersion(number int) *Version {
+	if i := slices.IndexFunc(rv.versions, func(v Version) bool { return v.Number == number }); i >= 0 {
+		return &rv.versions[i]
 	}
 	return nil
 }
 
 // isRollback reports whether the current revision restores an earlier one.
-func (t *Tree) isRollback() bool { return t.origin != nil && t.origin.Rollback }
+func (rv *revisions) isRollback() bool { return rv.origin != nil && rv.origin.Rollback }
 
 // Version returns the number of the current spec.
-func (t *Tree) Version() int { return t.currentNumber() }
+func (t *Tree) Version() int { return t.revisions.currentNumber() }
 
-func (t *Tree) currentNumber() int { return t.edits + 1 }
+func (rv *revisions) currentNumber() int { return rv.edits + 1 }
 
 // Versions returns the previous specs that are kept, oldest first. Do not change them.
-func (t *Tree) Versions() []Version { return t.versions }
+func (t *Tree) Versions() []Version { return t.revisions.versions }
 
 // RollbackSpec returns the spec that a revert of the current rollout would restore, or nil. Do not change it.
-func (t *Tree) RollbackSpec() *tree.Spec { return t.rollbackSpec() }
-
-func (t *Tree) rollbackSpec() *tree.Spec {
-	if !t.rollout.isActive() {
-		return nil
-	}
-	return t.rollout.Base
-}
+func (t *Tree) RollbackSpec() *tree.Spec { return t.updates.rollbackSpec() }
 
 // saveVersionForEdit starts a new revision for an Edit. Call it before the spec and the rollout change.
-func (t *Tree) saveVersionForEdit(in *tree.Edit) {
-	t.saveVersion(&in.Spec, in.By, Origin{By: authorInStoredBy(in), Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
+func (ur *updater) saveVersionForEdit(in *tree.Edit) {
+	ur.saveVersion(&in.Spec, in.By, Origin{By: authorInStoredBy(in), Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
 	if in.Restores == 0 { // also if the spec is the same, so that no deploy needs a change for its record
-		t.compose.Variables = in.Variables
+		ur.compose.Variables = in.Variables
 	}
 }
 
@@ -122,50 +125,50 @@ func authorInStoredBy(in *tree.Edit) string {
 
 // saveVersionForRevert starts a new revision for the revert of the current rollout to base. cause is the
 // failure of a child, or the command of an operator. Call it before the spec and the rollout change.
-func (t *Tree) saveVersionForRevert(base *tree.Spec, by string, cause tree.Cause) {
-	origin := Origin{By: by, Rollback: true, Restores: t.rollout.BaseRevision}
+func (ur *updater) saveVersionForRevert(base *tree.Spec, by string, cause tree.Cause) {
+	origin := Origin{By: by, Rollback: true, Restores: ur.updates.rollout.BaseRevision}
 	if cause.Path != "" {
-		origin.Failure = t.textToStore(newMessage("revision.failed", text(cause.Path), text(cause.Detail)))
+		origin.Failure = ur.textToStore(newMessage("revision.failed", text(cause.Path), text(cause.Detail)))
 	}
-	t.saveVersion(base, by, origin)
+	ur.saveVersion(base, by, origin)
 }
 
-// saveVersion adds the current spec to t.versions, unless next is equal to it. by names who replaces it,
+// saveVersion adds the current spec to the previous revisions, unless next is equal to it. by names who replaces it,
 // and origin describes the revision that next becomes.
-func (t *Tree) saveVersion(next *tree.Spec, by string, origin Origin) {
-	if t.oldRulesLackRevisions() {
+func (ur *updater) saveVersion(next *tree.Spec, by string, origin Origin) {
+	if ur.oldRulesLackRevisions() {
 		return
 	}
-	if t.host != "" || equalJSON(&t.spec, next) {
+	if ur.host != "" || equalJSON(&ur.nodes.spec, next) {
 		return
 	}
-	data, _ := json.Marshal(t.spec) // plain data, so there is no error
-	t.addVersion(Version{
-		Spec: t.spec, Until: t.at.Time, By: by, Size: len(data),
-		Unfinished: t.isRollingOutSpec(), Finished: t.collectFinished(), Variables: t.compose.Variables,
+	data, _ := json.Marshal(ur.nodes.spec) // plain data, so there is no error
+	ur.revisions.addVersion(Version{
+		Spec: ur.nodes.spec, Until: ur.at.Time, By: by, Size: len(data),
+		Unfinished: ur.updates.isRollingOutSpec(), Finished: ur.compose.collectFinished(), Variables: ur.compose.Variables,
 	})
-	t.setOrigin(origin)
-	t.compose.Variables = t.variablesOfRevision(origin.Restores)
-	t.dropOldVersions()
+	ur.revisions.setOrigin(origin)
+	ur.compose.Variables = ur.compose.variablesOfRevision(origin.Restores)
+	ur.revisions.dropOldVersions()
 }
 
 // addVersion keeps v as the current revision, and begins the next one.
-func (t *Tree) addVersion(v Version) {
-	t.edits++
-	v.Number, v.Origin = t.edits, t.origin
-	t.versions = append(slices.Clip(t.versions), v)
-	if t.oldRulesApply() {
-		t.dropUnknownVersionFields()
+func (rv *revisions) addVersion(v Version) {
+	rv.edits++
+	v.Number, v.Origin = rv.edits, rv.origin
+	rv.versions = append(slices.Clip(rv.versions), v)
+	if rv.oldRulesApply() {
+		rv.dropUnknownVersionFields()
 	}
 }
 
 // dropOldVersions drops the revisions beyond MaxVersions and MaxVersionBytes.
-func (t *Tree) dropOldVersions() {
+func (rv *revisions) dropOldVersions() {
 	total := 0
-	for i, v := range slices.Backward(t.versions) {
+	for i, v := range slices.Backward(rv.versions) {
 		total += v.Size
-		if total > MaxVersionBytes || len(t.versions)-i > MaxVersions {
-			t.versions = slices.Clone(t.versions[i+1:])
+		if total > MaxVersionBytes || len(rv.versions)-i > MaxVersions {
+			rv.versions = slices.Clone(rv.versions[i+1:])
 			break
 		}
 	}
@@ -175,41 +178,36 @@ func (t *Tree) dropOldVersions() {
 // its own copy of RollbackSpec.
 func (t *Tree) DropVersions(numbers []int) (dropped []int) {
 	var kept []Version
-	for _, v := range t.versions {
+	for _, v := range t.revisions.versions {
 		if slices.Contains(numbers, v.Number) {
 			dropped = append(dropped, v.Number)
 		} else {
 			kept = append(kept, v)
 		}
 	}
-	t.versions = kept
-	t.invalidateSpecs()
-	t.invalidateRest()
+	t.revisions.versions = kept
+	t.changes.invalidateSpecs()
+	t.changes.invalidateRest()
 	return dropped
-}
-
-// isRollingOutSpec reports whether a rollout from another spec to the current spec is in progress or halted.
-func (t *Tree) isRollingOutSpec() bool {
-	return t.rollbackSpec() != nil && !equalJSON(t.rollout.Base, &t.spec)
 }
 
 // RevertTarget returns the revision that a revert goes back to if the operator names none. It returns 0 if
 // a rollout is active, which a tree.Rollout input reverts instead. It returns an error if the previous
 // revision may be a bad one, or if there is none.
 func (t *Tree) RevertTarget() (int, error) {
-	name, current := text(t.spec.Name), numberText(t.currentNumber())
-	isRollback := t.isRollback()
+	name, current := text(t.nodes.spec.Name), numberText(t.revisions.currentNumber())
+	isRollback := t.revisions.isRollback()
 	switch {
-	case isRollback && t.isRollingOutSpec() && t.rollout.Phase == tree.RolloutUpdating:
-		return 0, refusalError("revert.rolling-back", name, numberText(t.origin.Restores))
-	case t.rollout.isActive():
+	case isRollback && t.updates.isRollingOutSpec() && t.updates.rollout.Phase == tree.RolloutUpdating:
+		return 0, refusalError("revert.rolling-back", name, numberText(t.revisions.origin.Restores))
+	case t.updates.rollout.isActive():
 		return 0, nil
-	case len(t.versions) == 0:
+	case len(t.revisions.versions) == 0:
 		return 0, refusalError("revert.first", name)
 	}
-	previous := t.versions[len(t.versions)-1]
+	previous := t.revisions.versions[len(t.revisions.versions)-1]
 	switch {
-	case t.origin == nil:
+	case t.revisions.origin == nil:
 		return 0, refusalError("revert.unknown", name, current)
 	case isRollback:
 		return 0, refusalError("revert.twice", name, current, numberText(previous.Number))

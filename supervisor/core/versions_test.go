@@ -96,7 +96,7 @@ func TestRollbackHasNoCanaries(t *testing.T) {
 		spec := newPlayer(t, fmt.Sprintf(file, "v1")).tree.Spec()
 		p.rig.level = admissionLevel
 		p.must(tree.Edit{Spec: spec, Restores: restores})
-		if got := !p.tree.hasCanaries(p.tree.rolloutGroups[0]); got != wantApproved {
+		if got := !p.tree.updates.hasCanaries(p.tree.updates.groups[0]); got != wantApproved {
 			t.Errorf("with Restores %d, the update needs no approval: %v", restores, got)
 		}
 	}

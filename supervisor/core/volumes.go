@@ -52,15 +52,15 @@ func (n *node) movesWithGroup() bool {
 // SharedVolumes returns the full names of the shared volumes of the worker at path. If the worker waits for an update
 // after which it has a shared volume, afterUpdate names all volumes that it has then.
 func (t *Tree) SharedVolumes(path string) (shared, afterUpdate []string) {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	if n == nil || n.parent == nil {
 		return nil, nil
 	}
 	if listsSharedVolume(n.spec) {
 		shared = n.fullVolumeNames(slices.DeleteFunc(slices.Clone(n.spec.Program.Volumes), func(v tree.Volume) bool { return !v.Shared }))
 	}
-	if next := t.specAfterUpdate(n); listsSharedVolume(next) {
-		afterUpdate = listVolumeNames(next.Program.Volumes, t.spec.Name, t.instanceNameAfterUpdate(n))
+	if next := t.pools.specAfterUpdate(n); listsSharedVolume(next) {
+		afterUpdate = listVolumeNames(next.Program.Volumes, t.nodes.spec.Name, t.compose.instanceNameAfterUpdate(n))
 	}
 	return shared, afterUpdate
 }
@@ -68,11 +68,11 @@ func (t *Tree) SharedVolumes(path string) (shared, afterUpdate []string) {
 // WhyCannotMoveNow says why a planned move of the worker at path would have to wait, whatever the other workers do. It
 // returns words that can follow the path, or "" if the worker can move or has no process to stop.
 func (t *Tree) WhyCannotMoveNow(path string) string {
-	switch n := t.byPath[path]; {
+	switch n := t.nodes.byPath[path]; {
 	case n == nil || n.job != nil || !n.life.isStartingOrRunning():
 	case n.effectivePause() != nil:
 		return "is paused"
-	case t.startsBlocked:
+	case t.otherTrees.startsBlocked:
 		return "could not start again, because its tree waits for another tree"
 	case n.life.isServing() && n.waitsForUntriedChange():
 		return "waits for its turn to restart with a new secret or a changed file"
@@ -83,7 +83,7 @@ func (t *Tree) WhyCannotMoveNow(path string) string {
 // Volumes returns the full names of the volumes of the worker at path. A worker that is leaving the tree has none.
 // While its process stops, its node keeps other processes and the last pass of a move away from its folders.
 func (t *Tree) Volumes(path string) []string {
-	if n := t.byPath[path]; n != nil && n.parent != nil && n.hasVolumes() {
+	if n := t.nodes.byPath[path]; n != nil && n.parent != nil && n.hasVolumes() {
 		return n.volumeNames()
 	}
 	return nil
@@ -91,14 +91,14 @@ func (t *Tree) Volumes(path string) []string {
 
 // MayEvict reports whether an Evict that names the current life of the worker at path would plan its move.
 func (t *Tree) MayEvict(path string) bool {
-	n := t.byPath[path]
+	n := t.nodes.byPath[path]
 	return n != nil && n.home == "" && n.mayBeEvicted()
 }
 
 // MovableVolumeUsers returns the workers at and below a path whose volumes an operator's move takes along. It returns
 // an error if nothing there may move now.
 func (t *Tree) MovableVolumeUsers(path string) (paths []string, err error) {
-	n, err := t.findInSpec(path)
+	n, err := t.nodes.findInSpec(path)
 	if err != nil {
 		return nil, err
 	}
@@ -115,13 +115,13 @@ func (t *Tree) MovableVolumeUsers(path string) (paths []string, err error) {
 }
 
 // onCancelMove cancels the moves of the workers that still wait for their turn.
-func (t *Tree) onCancelMove(in tree.CancelMove) error {
+func (pl *plans) onCancelMove(in tree.CancelMove) error {
 	err := tree.ErrStale
 	for _, path := range in.Paths {
-		if n := t.byPath[path]; n != nil && n.waitsToMove() {
+		if n := pl.nodes.byPath[path]; n != nil && n.waitsToMove() {
 			err = nil
-			t.recordDecision(n, tree.VerdictStay, n.plannedMove().Cause, newMessage("planned.volume-stays"))
-			t.setPlannedMove(n, nil)
+			pl.journal.recordDecision(n, tree.VerdictStay, n.plannedMove().Cause, newMessage("planned.volume-stays"))
+			pl.setPlannedMove(n, nil)
 		}
 	}
 	return err
@@ -130,27 +130,27 @@ func (t *Tree) onCancelMove(in tree.CancelMove) error {
 // IsStoppedByOperator reports whether the worker at path is stopped or is stopping, and will not start by itself. That also
 // holds in a tree that is being deleted.
 func (t *Tree) IsStoppedByOperator(path string) bool {
-	n := t.byPath[path]
-	return t.deleting || n != nil && n.life.isStoppedByOperator()
+	n := t.nodes.byPath[path]
+	return t.nodes.deleting || n != nil && n.life.isStoppedByOperator()
 }
 
 // HasFailed reports whether the worker at path is down because of its failures, for good or until a retry with a growing
 // delay. A job never is.
 func (t *Tree) HasFailed(path string) bool {
-	n := t.byPath[path]
-	return n != nil && n.job == nil && (n.life.Phase == tree.PhaseFailed || t.waitsForRetry(n))
+	n := t.nodes.byPath[path]
+	return n != nil && n.job == nil && (n.life.Phase == tree.PhaseFailed || t.retries.waitsForRetry(n))
 }
 
 // predecessorSearch finds the volumes of children that have left the spec and are still stopping. A node lets several
 // processes use a shared volume, so a database that gets another path would otherwise run twice on its files.
 type predecessorSearch struct {
-	t     *Tree
+	*orders
 	inUse map[string]bool // by Volume.Name; nil until it is needed
 }
 
 // holdsBack reports whether the first start of n must wait for such a child.
 func (s *predecessorSearch) holdsBack(n *node) bool {
-	if s.t.oldRulesIgnorePredecessors() {
+	if s.oldRulesIgnorePredecessors() {
 		return false
 	}
 	if n.life.Last != "" || !n.hasVolumes() {
@@ -158,8 +158,8 @@ func (s *predecessorSearch) holdsBack(n *node) bool {
 	}
 	if s.inUse == nil {
 		s.inUse = make(map[string]bool)
-		for _, y := range s.t.leavingNodes() {
-			above := s.t.byPath[path.Dir(y.path)]
+		for _, y := range s.nodes.leavingNodes() {
+			above := s.nodes.byPath[path.Dir(y.path)]
 			if y.life.Lingers || above != nil && above.parent != nil && above.spec.Many() {
 				continue // its child is still there, and has instances that may overlap
 			}

@@ -12,28 +12,14 @@ import (
 // need not store a request that has to wait for the end of a pause. Under an update policy, the request
 // becomes a planned restart (planned.go).
 
-// nearestUpdatePolicy returns the nearest supervisor above n that has an update policy, and that policy.
-func (t *Tree) nearestUpdatePolicy(n *node) (*node, *tree.UpdatePolicy) {
-	for s := n.parent; s != nil; s = s.parent {
-		p := t.spec.Update
-		if s.spec != nil {
-			p = s.spec.Supervisor.Update
-		}
-		if p != nil {
-			return s, p
-		}
-	}
-	return nil, nil
-}
-
 // reloadsOnFileChange reports whether a worker reloads, rather than restarts, when its watched files
 // change. The nearest update policy that sets How decides.
-func (t *Tree) reloadsOnFileChange(n *node) bool {
+func (ni *nodeIndex) reloadsOnFileChange(n *node) bool {
 	if p := n.spec.Program; len(p.WatchFiles) == 0 || p.Reload == nil {
 		return false
 	}
 	how := n.spec.Update.HowOr("")
-	for s, p := t.nearestUpdatePolicy(n); how == "" && s != nil; s, p = t.nearestUpdatePolicy(s) {
+	for s, p := ni.nearestUpdatePolicy(n); how == "" && s != nil; s, p = ni.nearestUpdatePolicy(s) {
 		how = p.How
 	}
 	return how == tree.UpdateByReload
@@ -41,32 +27,32 @@ func (t *Tree) reloadsOnFileChange(n *node) bool {
 
 // onFilesChanged restarts a worker as a change of its program would: no sibling restarts, and the
 // restart does not count.
-func (t *Tree) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) error {
-	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked {
+func (tn *turns) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || tn.otherTrees.startsBlocked {
 		return tree.ErrStale
 	}
 	cause := tree.Cause{Kind: tree.CauseFiles, Path: n.path, Detail: string(plainText(ev.Because))}
-	if t.plansFileRestart(n) {
+	if tn.plansFileRestart(n) {
 		if n.plannedRestart() != nil && !n.hasBegunRestart() {
 			return tree.ErrStale
 		}
-		t.planRestarts([]*node{n}, cause)
+		tn.planRestarts([]*node{n}, cause)
 		return nil
 	}
-	if t.waitsForOtherFileRestarts(n) {
+	if tn.waitsForOtherFileRestarts(n) {
 		return tree.ErrStale
 	}
-	t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseFiles)})
-	t.recordDecision(n, tree.VerdictRestart, cause, newMessage("changed.files"))
+	tn.lives.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseFiles)})
+	tn.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("changed.files"))
 	return nil
 }
 
 // plansFileRestart reports whether a changed file gives n a planned restart, which waits for its turn.
-func (t *Tree) plansFileRestart(n *node) bool {
-	if t.oldRulesLackTurns() {
+func (tn *turns) plansFileRestart(n *node) bool {
+	if tn.oldRulesLackTurns() {
 		return false
 	}
-	_, policy := t.nearestUpdatePolicy(n)
+	_, policy := tn.nodes.nearestUpdatePolicy(n)
 	return policy != nil && n.job == nil
 }
 
@@ -74,8 +60,8 @@ func (t *Tree) plansFileRestart(n *node) bool {
 // wait if, under its update policy, Parallel other workers watch the same files, have restarted, and
 // have not run for MinReady since. A crash counts as such a restart, so that a broken file does not
 // reach the remaining workers.
-func (t *Tree) waitsForOtherFileRestarts(n *node) bool {
-	s, p := t.nearestUpdatePolicy(n)
+func (tn *turns) waitsForOtherFileRestarts(n *node) bool {
+	s, p := tn.nodes.nearestUpdatePolicy(n)
 	if s == nil || n.life.Phase != tree.PhaseRunning {
 		return false
 	}
@@ -85,7 +71,7 @@ func (t *Tree) waitsForOtherFileRestarts(n *node) bool {
 			return
 		}
 		restarted := w.life.Start == string(tree.CauseFiles) || w.life.Start == string(tree.CauseCrash)
-		trying += boolToInt(restarted && !w.needsNoUpdateCheck() && !t.hasRunMinReady(w, *p))
+		trying += boolToInt(restarted && !w.needsNoUpdateCheck() && !tn.startOrder.hasRunMinReady(w, *p))
 	})
 	return trying >= p.Parallel
 }

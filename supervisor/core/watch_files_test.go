@@ -53,7 +53,7 @@ func TestPIDComesAfterHook(t *testing.T) {
 	sup, o := placedWorker(t, nil, tree.ChildSpec{Program: &tree.Program{Argv: []string{"x"}, BeforeStart: []tree.Hook{{Argv: []string{"y"}}}}})
 	for i, pid := range []int{0, 0, 7, 7} {
 		_, err := sup.Step(tree.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: tree.EventSpawned, PID: pid}, tree.Stamp{Index: uint64(3 + i)})
-		if got := sup.byPath[o.Path].life; errors.Is(err, tree.ErrStale) != (i%2 == 1) || !got.Spawned || got.PID != pid {
+		if got := sup.nodes.byPath[o.Path].life; errors.Is(err, tree.ErrStale) != (i%2 == 1) || !got.Spawned || got.PID != pid {
 			t.Errorf("event %d: %v, and %+v", i, err, got)
 		}
 	}
