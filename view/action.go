@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/tree"
 )
 
 // ErrAction is the error of an Action that makes no sense in any state.
@@ -22,7 +24,7 @@ var Operations = action.Names()
 
 // Action is something that an operator does to a child, a tree or a node.
 type Action struct {
-	Operation string `json:"operation" enum:"start,stop,restart,move,pause,resume,reset,scale,drain,undrain,pause-node,resume-node,rollout-pause,rollout-resume,rollout-revert"`
+	Operation string `json:"operation" enum:"start,stop,restart,move,pause,resume,reset,scale,instances-add,instances-remove,drain,undrain,pause-node,resume-node,rollout-pause,rollout-resume,rollout-revert"`
 	Target    string `json:"target" minLength:"1" maxLength:"8192" doc:"A path, or a node by name or id" example:"shop/web/api"`
 	To        string `json:"to,omitempty" maxLength:"256" doc:"For move: the node"`
 	Group     bool   `json:"group,omitempty" doc:"For restart and move: with the siblings that a crash would restart"`
@@ -32,6 +34,7 @@ type Action struct {
 	Size      int    `json:"size,omitempty" minimum:"0" maximum:"100000" doc:"For scale"`
 	Version   int    `json:"version,omitempty" minimum:"1" doc:"For rollout-revert"`
 	For       string `json:"for,omitempty" maxLength:"32" doc:"For pause-node; 1h if empty"`
+	Instances string `json:"instances,omitempty" doc:"For instances-add and instances-remove: the names, separated by spaces"`
 }
 
 // OnNode reports whether the target is a node.
@@ -49,6 +52,8 @@ func (a Action) CommandLine() string {
 	switch {
 	case action.Find(a.Operation).Argument == action.Size:
 		args = append(args, strconv.Itoa(a.Size))
+	case action.Find(a.Operation).Argument == action.Instances:
+		command, args = strings.Replace(command, "-", " ", 1), append(args, strings.Fields(a.Instances)...)
 	case a.To != "":
 		flags = append(flags, "--to="+a.To)
 	case a.Version > 0:
@@ -90,6 +95,8 @@ func (a Action) unsupportedField() string {
 		return "version"
 	case a.For != "" && op.Argument != action.For:
 		return "for"
+	case a.Instances != "" && op.Argument != action.Instances:
+		return "instances"
 	}
 	return ""
 }
@@ -119,6 +126,8 @@ func (a Action) Command(v fsm.View) (fsm.Command, error) {
 		}}, nil
 	case "scale":
 		return fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: a.Target, Size: a.Size}}, nil
+	case action.AddInstances, action.RemoveInstances:
+		return a.namesCommand()
 	case "drain", "undrain":
 		return fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: a.Target, On: a.Operation == "drain", Force: a.Force}}, nil
 	case "resume-node":
@@ -131,4 +140,29 @@ func (a Action) Command(v fsm.View) (fsm.Command, error) {
 		return fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: a.Target, For: long}}, nil
 	}
 	return fsm.Command{}, fmt.Errorf("%w: there is no operation %q", ErrAction, a.Operation)
+}
+
+// namesCommand returns the command that adds or removes the instances of the action.
+func (a Action) namesCommand() (fsm.Command, error) {
+	change := &fsm.Names{Path: a.Target, Add: strings.Fields(a.Instances)}
+	if len(change.Add) == 0 {
+		return fsm.Command{}, fmt.Errorf("%w: give the name of at least one instance", ErrAction)
+	}
+	if a.Operation == action.RemoveInstances {
+		change.Add, change.Remove = nil, change.Add
+	}
+	return fsm.Command{Type: fsm.TypeNames, Names: change}, tree.CheckNames(change.Add, change.Remove)
+}
+
+// describeNameChange returns the verb and the object for the question before instances are added or removed.
+func (a Action) describeNameChange() (verb, object string) {
+	names := slices.Compact(slices.Sorted(strings.FieldsSeq(a.Instances)))
+	object = names[0]
+	if len(names) > 1 {
+		object = formatNumber(len(names)) + " instances"
+	}
+	if a.Operation == action.RemoveInstances {
+		return "remove", object + " from " + a.Target
+	}
+	return "add", object + " to " + a.Target
 }

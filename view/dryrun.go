@@ -131,6 +131,9 @@ func (p *Preview) setCountsAndTexts(a Action, steps []step) {
 	if verb == "revert" {
 		verb = "roll back"
 	}
+	if a.Instances != "" {
+		verb, object = a.describeNameChange()
+	}
 	if a.Version > 0 {
 		object = a.Target + " to revision " + formatNumber(a.Version)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -46,6 +47,8 @@ func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 		a.For = c.Duration("for").String()
 	case argument == action.Size:
 		a.Size, err = flags.PoolSize(c)
+	case argument == action.Instances:
+		a.Instances, err = strings.Join(c.Args().Tail(), " "), tree.CheckNames(c.Args().Tail(), nil)
 	case argument == action.Version:
 		a.Version, err = apply.RevertVersion(c)
 	}
@@ -53,7 +56,7 @@ func dryRun(c *cli.Context, cl *client.Client, operation string) (err error) {
 		return err
 	}
 	targets := []string{c.Args().First()}
-	if strings.HasSuffix(c.Command.ArgsUsage, "...") {
+	if strings.HasSuffix(c.Command.ArgsUsage, "...") && a.Instances == "" {
 		targets = flags.UniqueArgs(c)
 	}
 	for _, target := range targets {

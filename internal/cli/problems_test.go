@@ -35,7 +35,10 @@ func TestCheckEndsWithOne(t *testing.T) {
 
 // TestDryRunOfEachOperation: the command line of an action, with --dry-run, asks for that action and nothing else.
 func TestDryRunOfEachOperation(t *testing.T) {
-	special := map[string]view.Action{"move": {To: "n2", Group: true}, "scale": {Size: 3}, "pause-node": {For: "5m0s"}, "rollout-revert": {Version: 2}}
+	special := map[string]view.Action{
+		"move": {To: "n2", Group: true}, "scale": {Size: 3}, "pause-node": {For: "5m0s"}, "rollout-revert": {Version: 2},
+		"instances-add": {Instances: "acme bolt"}, "instances-remove": {Instances: "acme"},
+	}
 	for _, operation := range view.Operations {
 		want := special[operation]
 		want.Operation, want.Target = operation, "x"

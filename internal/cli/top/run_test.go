@@ -114,6 +114,9 @@ func TestEachOperationHasItsRouteAndKeepsTheReason(t *testing.T) {
 	n := newMockNode(t)
 	for _, operation := range view.Operations {
 		a, route := view.Action{Operation: operation, Target: "x"}, strings.Replace(operation, "-", "/", 1)
+		if strings.HasPrefix(operation, "instances-") {
+			route = "instances"
+		}
 		if a.OnNode() {
 			route = "nodes/x/" + strings.TrimSuffix(operation, "-node")
 		}

@@ -23,6 +23,12 @@ type Operation struct {
 	TakesReason bool
 }
 
+// The operations that change the names in a named pool.
+const (
+	AddInstances    = "instances-add"
+	RemoveInstances = "instances-remove"
+)
+
 var operations = []Operation{
 	{Name: "start", Route: "/v1/start"},
 	{Name: "stop", Route: "/v1/stop"},
@@ -32,6 +38,8 @@ var operations = []Operation{
 	{Name: "resume", Route: "/v1/resume", TakesReason: true},
 	{Name: "reset", Route: "/v1/reset", TakesReason: true},
 	{Name: "scale", Route: "/v1/scale", Argument: Size},
+	{Name: AddInstances, Route: "/v1/instances", Argument: Instances},
+	{Name: RemoveInstances, Route: "/v1/instances", Argument: Instances},
 	{Name: "drain", Route: "/v1/nodes/{node}/drain"},
 	{Name: "undrain", Route: "/v1/nodes/{node}/undrain"},
 	{Name: "pause-node", Route: "/v1/nodes/{node}/pause", Argument: For, TakesReason: true},
@@ -46,10 +54,11 @@ type Argument string
 
 // The values of Argument.
 const (
-	To      Argument = "to"
-	Size    Argument = "size"
-	For     Argument = "for"
-	Version Argument = "version" // top does not ask for it
+	To        Argument = "to"
+	Size      Argument = "size"
+	For       Argument = "for"
+	Version   Argument = "version"   // top does not ask for it
+	Instances Argument = "instances" // top does not ask for it
 )
 
 // DefaultFor is the value of For if the operator gives none.
@@ -90,6 +99,7 @@ func Find(name string) Operation {
 type Request struct {
 	Operation, Target string
 	To, For           string
+	Instances         string // names, separated by spaces
 	Size              int
 	Version           int // only Encode uses it
 	Group             bool
@@ -101,16 +111,23 @@ type Request struct {
 func (r Request) Encode() (path string, body []byte) {
 	op := Find(r.Operation)
 	fields := struct {
-		Path    string `json:"path,omitempty"`
-		Size    *int   `json:"size,omitempty"`
-		To      string `json:"to,omitempty"`
-		For     string `json:"for,omitempty"`
-		Why     string `json:"why,omitempty"`
-		Version int    `json:"version,omitempty"`
-		Group   bool   `json:"group,omitempty"`
+		Path    string   `json:"path,omitempty"`
+		Size    *int     `json:"size,omitempty"`
+		Add     []string `json:"add,omitempty"`
+		Remove  []string `json:"remove,omitempty"`
+		To      string   `json:"to,omitempty"`
+		For     string   `json:"for,omitempty"`
+		Why     string   `json:"why,omitempty"`
+		Version int      `json:"version,omitempty"`
+		Group   bool     `json:"group,omitempty"`
 	}{To: r.To, For: r.For, Why: r.Why, Version: r.Version, Group: r.Group}
-	if op.Argument == Size {
+	switch {
+	case op.Argument == Size:
 		fields.Size = &r.Size
+	case op.Name == AddInstances:
+		fields.Add = strings.Fields(r.Instances)
+	case op.Name == RemoveInstances:
+		fields.Remove = strings.Fields(r.Instances)
 	}
 	path = strings.Replace(op.Route, "{node}", url.PathEscape(r.Target), 1)
 	switch {
@@ -132,6 +149,8 @@ type Client[Done any] interface {
 	Resume(ctx context.Context, path, why string) (Done, error)
 	Reset(ctx context.Context, path, why string) (Done, error)
 	Scale(ctx context.Context, path string, size int) (Done, error)
+	AddInstances(ctx context.Context, path string, names ...string) (Done, error)
+	RemoveInstances(ctx context.Context, path string, names ...string) (Done, error)
 	Drain(ctx context.Context, node string) (Done, error)
 	Undrain(ctx context.Context, node string) (Done, error)
 	PauseNode(ctx context.Context, node string, long time.Duration, why string) (Done, error)
@@ -150,6 +169,10 @@ func Send[Done any](ctx context.Context, cl Client[Done], r Request) (Done, erro
 		return cl.Reset(ctx, r.Target, r.Why)
 	case "scale":
 		return cl.Scale(ctx, r.Target, r.Size)
+	case AddInstances:
+		return cl.AddInstances(ctx, r.Target, strings.Fields(r.Instances)...)
+	case RemoveInstances:
+		return cl.RemoveInstances(ctx, r.Target, strings.Fields(r.Instances)...)
 	case "drain":
 		return cl.Drain(ctx, r.Target)
 	case "undrain":

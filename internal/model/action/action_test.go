@@ -31,6 +31,8 @@ func fullRequest(op action.Operation) action.Request {
 	switch op.Argument {
 	case action.To:
 		r.To = "n2"
+	case action.Instances:
+		r.Instances = "acme bolt"
 	case action.For:
 		r.For = "5m0s"
 	}

@@ -303,7 +303,7 @@ func (s pageSource) Log(ctx context.Context, q web.LogQuery) (lines []web.LogLin
 }
 
 func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
-	request := action.Request{Operation: o.Operation, Target: o.Target, To: o.To, For: o.For, Size: o.Size, Version: o.Version, Group: o.Group}
+	request := action.Request{Operation: o.Operation, Target: o.Target, To: o.To, For: o.For, Instances: o.Instances, Size: o.Size, Version: o.Version, Group: o.Group}
 	if action.Find(o.Operation).TakesReason {
 		request.Why = o.Why
 		o.Why = "" // or o.By would record it a second time

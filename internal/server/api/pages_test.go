@@ -44,7 +44,8 @@ func (m *member) confirmed(t *testing.T, dialog string) string {
 
 func TestEveryActionOfThePagesReachesTheLeader(t *testing.T) {
 	w := closedWorld(t, 2)
-	const pool = "name: jobs\nupdate: {parallel: 1}\nchildren: [{id: a, run: v1}, {id: p, pool: {size: 1, max: 5, template: {run: x}}}]"
+	const pool = "name: jobs\nupdate: {parallel: 1}\nchildren: [{id: a, run: v1}, {id: p, pool: {size: 1, max: 5, template: {run: x}}},\n" +
+		"  {id: n, pool: {named: true, template: {run: x}}}]"
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, pool)})
 	w.start("jobs/a", w.nodes[0], 7)
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, strings.Replace(pool, "v1", "v2", 1))})
@@ -52,7 +53,7 @@ func TestEveryActionOfThePagesReachesTheLeader(t *testing.T) {
 	for _, dialog := range []string{
 		"move?target=shop/store", "restart?target=shop", "pause?target=shop", "resume?target=shop", "reset?target=shop", "stop?target=shop", "start?target=shop",
 		"rollout-pause?target=jobs", "rollout-resume?target=jobs", "rollout-revert?target=jobs", "scale?target=jobs/p&size=3",
-		"rollout-revert?target=jobs&version=2",
+		"rollout-revert?target=jobs&version=2", "instances-add?target=jobs/n&instances=acme+bolt", "instances-remove?target=jobs/n&instances=bolt",
 		"drain?target=n2", "undrain?target=n2", "pause-node?target=n2&for=5m", "resume-node?target=n2",
 	} {
 		before := w.lastIndex()

@@ -61,6 +61,7 @@ func (q dialog) Back() string {
 // refusal and returns false.
 func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Viewer, operation string, form url.Values) (q dialog, ok bool) {
 	q.Action = view.Action{Operation: operation, Target: form.Get("target"), To: form.Get("to"), Group: form.Has("group"), For: form.Get("for")}
+	q.Instances = strings.TrimSpace(form.Get("instances"))
 	m := d.source.Moment()
 	no := Refusal{Status: http.StatusForbidden, Headline: "This cannot be done here", Text: whyNoActions(who, m)}
 	switch only := who.Rights.Tree; {
@@ -91,6 +92,9 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	if err != nil {
 		q.Refused, q.Preview.Question = withFullStop(err.Error()), "Cannot "+operation+" "+q.Target
 	}
+	if err != nil && q.Argument() == action.Instances {
+		q.askForNames()
+	}
 	m.Machine.View(func(v fsm.View) {
 		if t := v.Tree(q.Target); t != nil && q.Version > 0 {
 			q.Notice = (&page{names: view.NamesFor(v, who.Rights.Tree), rights: who.Rights}).warnAboutRevision(t, q.Version)
@@ -98,6 +102,17 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	})
 	q.Rounds = summarizeRounds(q.Preview)
 	return q, true
+}
+
+// askForNames words the dialog for adding or removing instances while it has no names that can be used.
+func (q *dialog) askForNames() {
+	q.Preview.Question = "Add instances to " + q.Target
+	if q.Operation == action.RemoveInstances {
+		q.Preview.Question = "Remove instances from " + q.Target
+	}
+	if q.Instances == "" {
+		q.Refused = "Enter one or more names, separated by spaces."
+	}
 }
 
 // addChoices fills in what the fields of the form offer.

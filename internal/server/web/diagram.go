@@ -171,6 +171,8 @@ func (p *page) describeInstances(t *core.Tree, c core.Inspected) string {
 	switch n := p.countWorkers(t, c).All; {
 	case c.Spec().EachNode:
 		return "on each node"
+	case c.Spec().IsNamedPool():
+		return describeNameCount(c)
 	case c.Spec().Pool != nil:
 		return "pool of " + formatNumber(n)
 	case n == 1:

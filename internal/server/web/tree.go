@@ -40,6 +40,7 @@ func (p *page) buildPathPage(path string) {
 		h.Lines = append(h.Lines, describePause(c.Paused.By, c.Paused.Why))
 	}
 	p.offerChildActions(&h, t, c, n)
+	p.addNamedPool(&h, t, c.Path)
 	tab := p.addTreeTabs(&h, c.Path)
 	p.addBlock("head", &h)
 	updating := path == t.Name() && p.describeUpdate(t) != nil
@@ -198,7 +199,7 @@ func (p *page) offerChildActions(h *head, t *core.Tree, c core.Outline, n worker
 	}{
 		{"Start", down || c.Supervisor && n.Down > 0},
 		{"Restart", !down && c.Phase != tree.PhaseScheduled},
-		{"Move", !down && !job},
+		{"Move", !down && !job && (!c.Supervisor || n.All > n.Down)},
 		{"Scale", scalable},
 		{"Pause", !down && c.Paused == nil},
 		{"Reset", c.Supervisor || c.Budget.Used > 0},

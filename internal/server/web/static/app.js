@@ -293,11 +293,20 @@ async function openDialog(url, options) {
   $('[autofocus]', dialog)?.focus();
 }
 
-// onInput shows what follows from a field that has changed: a new dry run, or what is found.
+const asking = new Set(); // the forms that wait for an answer
+const choicesOf = form => all('[data-asks]', form).map(field => `${field.value} ${field.checked}`).join();
+
+// onInput shows what follows from a field that has changed: a new dry run, or what is found. A dry run
+// of a large tree is slower than typing, so a form sends one request at a time.
 async function onInput({target}) {
-  if (!('asks' in target.dataset)) return;
-  const sheet = await fetchSheet(`${target.form.action}?${new URLSearchParams(new FormData(target.form))}`);
-  for (const part of sheet ? all('[data-follows]', sheet) : []) document.getElementById(part.id)?.replaceWith(part);
+  const form = target.form;
+  if (!('asks' in target.dataset) || asking.has(form)) return;
+  asking.add(form);
+  const choices = choicesOf(form), sheet = await fetchSheet(`${form.action}?${new URLSearchParams(new FormData(form))}`);
+  asking.delete(form);
+  if (!sheet) return;
+  for (const part of all('[data-follows]', sheet)) document.getElementById(part.id)?.replaceWith(part);
+  if (choicesOf(form) !== choices) await onInput({target});
 }
 
 async function onSubmit(event) {
