@@ -3,6 +3,7 @@ package control
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/urfave/cli/v2"
 
@@ -38,7 +39,7 @@ func changeInstancesCommand(name, usage, waitUsage string, change instancesChang
 		Action: func(c *cli.Context) error {
 			pool, names := c.Args().First(), c.Args().Tail()
 			var paths []string
-			for _, name := range names {
+			for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 				paths = append(paths, pool+"/"+name)
 			}
 			return await.SendAndWait(c, paths, connect.WithClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {

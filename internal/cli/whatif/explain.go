@@ -15,8 +15,10 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/internal/cli/simulate"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/server/downtime"
+	"github.com/selfware/selfware/tree"
 )
 
 // ExplainCommand returns the command explain.
@@ -56,15 +58,16 @@ func showExplanation(c *cli.Context) error {
 
 // explainTreeFile explains the tree in a file.
 func explainTreeFile(c *cli.Context) (e apitype.Explanation, err error) {
-	tree, _, err := treefile.Read(c, c.String("file"))
+	spec, _, err := treefile.Read(c, c.String("file"))
 	if err != nil {
 		return e, err
 	}
-	under, err := childpath.ExpandShortNameInTree(cmp.Or(c.Args().First(), tree.Name), tree)
+	under, err := childpath.ExpandShortNameInTree(cmp.Or(c.Args().First(), spec.Name), spec)
 	if err != nil {
 		return e, err
 	}
-	if e, err = downtime.Explain(c.String("profile"), tree, under); err == nil && len(e.Children) == 0 {
+	spec = tree.Shape{Names: simulate.NamesToExplain(&spec, under)}.Expand(spec)
+	if e, err = downtime.Explain(c.String("profile"), spec, under); err == nil && len(e.Children) == 0 {
 		err = fmt.Errorf("cannot explain %s: the tree in %s has no worker at that path", under, c.String("file"))
 	}
 	return e, err
