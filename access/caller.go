@@ -76,7 +76,7 @@ func Of(grants []Grant, c Caller, now time.Duration) (Rights, error) {
 		}
 		return Rights{Role: View, Name: c.Account}, nil
 	default:
-		if g := found(func(g *Grant) bool { return g.Covers(c.Address) }); g != nil {
+		if g := found(func(g *Grant) bool { return g.covers(c.Address) }); g != nil {
 			return g.toRights(), nil
 		}
 	}

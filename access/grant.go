@@ -140,8 +140,8 @@ func parseAddrOrPrefix(text string) (netip.Prefix, error) {
 	return netip.ParsePrefix(text)
 }
 
-// Covers reports whether the grant applies to requests from the given address.
-func (g *Grant) Covers(from netip.Addr) bool {
+// covers reports whether the grant applies to requests from the given address.
+func (g *Grant) covers(from netip.Addr) bool {
 	if g.From == "" {
 		return false
 	}

@@ -48,7 +48,7 @@ func TestGrantEnds(t *testing.T) {
 func TestCovers(t *testing.T) {
 	for from, want := range map[string]bool{"": false, "10.0.0.9": true, "10.0.0.0/24": true, "10.0.1.0/24": false, "::/0": false} {
 		g := Grant{From: from}
-		if g.Covers(netip.MustParseAddr("::ffff:10.0.0.9")) != want {
+		if g.covers(netip.MustParseAddr("::ffff:10.0.0.9")) != want {
 			t.Errorf("%q covers it: %v", from, !want)
 		}
 	}

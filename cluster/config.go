@@ -10,10 +10,10 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
-	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/lineage"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/process/functions"
 )
 
 // Gossip is the part of package gossip that the cluster uses.
@@ -71,7 +71,7 @@ type Config struct {
 
 	// Functions are the functions of the program that embeds the node. It is nil if the node is not
 	// embedded.
-	Functions *function.Registry
+	Functions *functions.Registry
 
 	// SnapshotEvery is the number of entries between two snapshots, and the number kept behind
 	// a snapshot; 0 means 8,192, and 10,240 kept. Only simulations set it, to a low value.

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -38,7 +39,7 @@ func orderOnNode(v fsm.View, worker, nodeID string) (tree.Order, error) {
 	program := *t.Program(worker)
 	order := tree.Order{Ref: tree.Ref{Path: worker, Epoch: status.Epoch}, Program: &program}
 	spec := t.Spec()
-	order.SharedUses = spec.ListSharedUses(&program)
+	order.SharedUses = volumeuse.ListShared(&spec, &program)
 	if t.Kin(worker) != "" {
 		order.Instance = path.Base(worker)
 	}

@@ -49,7 +49,7 @@ type keyDistribution struct {
 	proposing     bool   // a change of the keys is being committed
 
 	// Any goroutine may use the following field.
-	warnedLocked atomic.Bool // ErrLocked has been logged in this term
+	warnedLocked atomic.Bool // errLocked has been logged in this term
 }
 
 // installKeys installs keys that the leader has sent.

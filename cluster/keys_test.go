@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/decide/unseal"
 	"github.com/selfware/selfware/internal/model/link"
 )
 
@@ -342,14 +343,14 @@ func TestRecoveryCode(t *testing.T) {
 			t.Errorf("a second code gets %v", err)
 		}
 		set("shop/key", "second")
-		all, err := OpenSaved(saved(), code)
+		all, err := unseal.SavedSecrets(saved(), code)
 		if err != nil || string(all["shop/db"]) != "first" || string(all["shop/key"]) != "second" {
 			t.Errorf("%q, %v", all, err)
 		}
-		if _, err := OpenSaved(saved(), other); err == nil {
+		if _, err := unseal.SavedSecrets(saved(), other); err == nil {
 			t.Error("another code opens it")
 		}
-		if _, err := OpenSaved(early, code); err == nil {
+		if _, err := unseal.SavedSecrets(early, code); err == nil {
 			t.Error("it opens a state that is older than the code")
 		}
 	})

@@ -18,8 +18,8 @@ import (
 // envelope, any follower that can decrypt the keys sends it one. If no follower can, the recovery code
 // is needed.
 
-// ErrLocked means that no running node can decrypt the keys of the cluster.
-var ErrLocked = fmt.Errorf("%w: the keys of the cluster are locked; open them with the recovery code: selfware-node unlock", tree.ErrRefused)
+// errLocked means that no running node can decrypt the keys of the cluster.
+var errLocked = fmt.Errorf("%w: the keys of the cluster are locked; open them with the recovery code: selfware-node unlock", tree.ErrRefused)
 
 // SetLock turns the lock on or off. This creates a new state key and a new CA, because the current ones
 // could be decrypted with keys that are on disk. Leader only.
@@ -68,7 +68,7 @@ func (n *Node) openLockedStateKey(k *fsm.Keys, envelope []byte) (keys.StateKey, 
 		key, err = keys.OpenRecovery(n.cfg.RecoveryCode, k.Envelope)
 	}
 	if err != nil {
-		return nil, ErrLocked
+		return nil, errLocked
 	}
 	return key, nil
 }
@@ -112,9 +112,9 @@ func (l *leader) onEnvelope(envelope []byte) {
 	}
 }
 
-// logKeyError logs why a node does not get keys or secrets. ErrLocked is logged only once per term.
+// logKeyError logs why a node does not get keys or secrets. errLocked is logged only once per term.
 func (l *leader) logKeyError(what, node string, err error) {
-	if !errors.Is(err, ErrLocked) {
+	if !errors.Is(err, errLocked) {
 		l.n.log.Error(what, "node", node, "why", err)
 	} else if !l.keys.warnedLocked.Swap(true) {
 		l.n.log.Warn("the keys of the cluster are locked; unless another voter still has them, they need: selfware-node unlock")

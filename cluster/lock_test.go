@@ -75,7 +75,7 @@ func TestLockKeepsKeysOffTheDisks(t *testing.T) {
 		l.reboot(threeIDs...)
 		l.later(time.Minute)
 		n := l.whoLeads()
-		if err := n.Rotate(ctx, "ann"); !errors.Is(err, ErrLocked) {
+		if err := n.Rotate(ctx, "ann"); !errors.Is(err, errLocked) {
 			t.Errorf("rotate: %v", err)
 		}
 		other, _ := keys.NewRecovery()
@@ -120,7 +120,7 @@ func TestFollowerUnlocksTheLeader(t *testing.T) {
 		l.ends["n3"]()
 		l.reboot("n1", "n2")
 		l.later(10 * time.Second)
-		if _, err := l.whoLeads().openStateKey(1); !errors.Is(err, ErrLocked) {
+		if _, err := l.whoLeads().openStateKey(1); !errors.Is(err, errLocked) {
 			t.Fatal(err)
 		}
 		with := l.config

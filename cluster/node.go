@@ -474,7 +474,7 @@ type (
 // here. Register fails if the name is taken or not allowed, or if the node is not embedded in a program.
 func (n *Node) Register(name string, f Func) error {
 	if n.cfg.Functions == nil {
-		return function.ErrNone
+		return errors.New("this node runs processes, and is not embedded in a program: see node.Start")
 	}
 	return n.cfg.Functions.Register(name, f)
 }

@@ -84,7 +84,7 @@ func TestRecoveryWaitsForTheLongestProfile(t *testing.T) {
 			l.ends["n1"]()
 			store, err := l.disks["n1"].Open(raftstore.Config{})
 			if err == nil {
-				err = errors.Join(RecoverWithProfile(store, "n1", l.addr("n1"), c.atRecovery), store.Close())
+				err = errors.Join(Recover(store, "n1", l.addr("n1"), c.atRecovery), store.Close())
 			}
 			if err != nil {
 				l.t.Fatal(err)

@@ -28,12 +28,9 @@ import (
 // gone. Recover raises the generation, so that no epoch is ever used twice. Exclusive children start
 // only after every lease that the lost leader may have renewed has expired. Every other node must join
 // again with an empty data dir.
-func Recover(store *raftstore.Store, id, addr string) error {
-	return RecoverWithProfile(store, id, addr, gossip.LAN)
-}
-
-// RecoverWithProfile is like Recover for a node with the given profile, which may be newer than the node's log.
-func RecoverWithProfile(store *raftstore.Store, id, addr string, profile gossip.Profile) error {
+//
+// profile is the node's profile, which may be newer than the node's log.
+func Recover(store *raftstore.Store, id, addr string, profile gossip.Profile) error {
 	m := &recoveryReplica{replica: newReplica(func(error) {}), times: decide.TimesOf(profile)}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(id)

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/statetest"
 )
 
@@ -65,7 +66,7 @@ func (l *lab) recover(id string) {
 	if err != nil {
 		l.t.Fatal(err)
 	}
-	if err := errors.Join(Recover(store, id, l.addr(id)), store.Close()); err != nil {
+	if err := errors.Join(Recover(store, id, l.addr(id), gossip.LAN), store.Close()); err != nil {
 		l.t.Fatal(err)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/decide/unseal"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -52,16 +51,4 @@ func (n *Node) submitRecovery(ctx context.Context, public []byte, replace bool, 
 	next.Recovery = public
 	res, err := n.Submit(ctx, fsm.Command{Type: fsm.TypeKeys, Keys: change, By: by})
 	return errors.Join(err, res.Err)
-}
-
-// OpenSaved returns the secrets in a saved state, by name. It needs the recovery code of the cluster that
-// was saved.
-func OpenSaved(state []byte, code string) (map[string][]byte, error) {
-	return unseal.SavedSecrets(state, code)
-}
-
-// OpenSavedNotifyURL is like OpenSaved, but returns the URL to which the saved cluster posted its
-// problems, or "" if it had none.
-func OpenSavedNotifyURL(state []byte, code string) (string, error) {
-	return unseal.SavedNotifyURL(state, code)
 }

@@ -33,8 +33,8 @@ func (n *Node) RestoreSnapshot(ctx context.Context, data []byte) error {
 }
 
 // RestoreWithSecrets is like RestoreSnapshot for the state of another cluster, and restores its secrets
-// and the URL for its notifications in the same step. OpenSaved and OpenSavedNotifyURL return these
-// values. notifyURL may be empty.
+// and the URL for its notifications in the same step. Package unseal reads these values from the
+// state. notifyURL may be empty.
 func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[string][]byte, notifyURL string) error {
 	if err := n.awaitFirstKeys(ctx); err != nil {
 		return err

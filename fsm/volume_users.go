@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -118,8 +119,8 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 		program.Volumes[i].Shared = wanted.Shared || s.volumeGroups[name].IsShared(name)
 	}
 	spec := s.trees[treeName].Spec()
-	o.Program, o.SharedUses = &program, spec.ListSharedUses(&program)
-	if writers := spec.ListVolumeWriters(program.Volumes); len(writers) <= tree.MaxVolumeWriters {
+	o.Program, o.SharedUses = &program, volumeuse.ListShared(&spec, &program)
+	if writers := volumeuse.ListWriters(&spec, program.Volumes); len(writers) <= volumeuse.MaxWriters {
 		o.Writers = writers
 	}
 	c, found := s.trees[treeName].Find(o.Path)

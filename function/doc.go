@@ -1,6 +1,5 @@
-// Package function lets a program register functions with the node that is embedded in it. The cluster
-// runs them as children (func: in a tree file), but only on nodes whose program has registered the name.
+// Package function has the types of a Go function that the cluster runs as a child (func: in a tree file).
 //
-// Programs use it through cluster.Func, cluster.Life and cluster.Node.Register, or through
-// node.Start. Package internal/agent/table runs the functions.
+// A program registers its functions with the node that is embedded in it: see node.Start. A function runs only on nodes whose
+// program has registered its name. cluster.Func and cluster.Life are other names for the same types.
 package function

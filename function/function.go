@@ -2,15 +2,9 @@ package function
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"maps"
-	"slices"
-	"sync"
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/supervisor"
-	"github.com/selfware/selfware/tree"
 )
 
 // Func is a function that runs as a child. It is called once for each run of the child, and never before
@@ -71,78 +65,3 @@ func (l Life) Epoch() uint64 { return l.Fence.Epoch }
 
 // Generation returns the first part of the fencing token. It never falls, and increases with each restore and forced recovery.
 func (l Life) Generation() uint64 { return l.Fence.Generation }
-
-// MaxFuncs is how many functions a program may register.
-const MaxFuncs = 1024
-
-// Registry holds the functions of one node. The zero value is empty and ready to use.
-type Registry struct {
-	mu    sync.Mutex
-	funcs map[string]Func
-	hooks []func(name string)
-}
-
-// Register adds a function for as long as the node runs. The cluster learns about it at once, and may
-// then place children that use the function on this node. The name must consist of 1 to 64 letters,
-// digits, '-', '_' and '.', and must not be registered yet. The function must not be nil.
-func (r *Registry) Register(name string, f Func) error {
-	if err := tree.ValidFunc(name); err != nil {
-		return fmt.Errorf("cannot register a function: %w", err)
-	}
-	if f == nil {
-		return fmt.Errorf("cannot register %s: the function is nil", name)
-	}
-	hooks, err := r.addFunc(name, f)
-	for _, hook := range hooks {
-		hook(name)
-	}
-	return err
-}
-
-// addFunc stores the function and returns the hooks, which the caller must call without holding mu.
-func (r *Registry) addFunc(name string, f Func) ([]func(string), error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	switch {
-	case r.funcs[name] != nil:
-		return nil, fmt.Errorf("cannot register %s: the name is taken", name)
-	case len(r.funcs) >= MaxFuncs:
-		return nil, fmt.Errorf("cannot register %s: a program has at most %d functions", name, MaxFuncs)
-	case r.funcs == nil:
-		r.funcs = make(map[string]Func)
-	}
-	r.funcs[name] = f
-	return slices.Clone(r.hooks), nil
-}
-
-// Lookup returns the function with the given name, or nil if there is none.
-func (r *Registry) Lookup(name string) Func {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.funcs[name]
-}
-
-// Notify adds a hook that is called after each later registration, on the goroutine that calls Register.
-func (r *Registry) Notify(hook func(name string)) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.hooks = append(r.hooks, hook)
-}
-
-// Labels returns a copy of own, plus the labels that mark the node as embedded and name its functions.
-func (r *Registry) Labels(own map[string]string) map[string]string {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	labels := maps.Clone(own)
-	if labels == nil {
-		labels = make(map[string]string)
-	}
-	labels[tree.EmbeddedLabel] = tree.LabelYes
-	for name := range r.funcs {
-		labels[tree.FuncLabel(name)] = tree.LabelYes
-	}
-	return labels
-}
-
-// ErrNone means that the node is not embedded in a program, so it cannot have functions.
-var ErrNone = errors.New("this node runs processes, and is not embedded in a program: see node.Start")

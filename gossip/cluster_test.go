@@ -211,27 +211,6 @@ func TestLeaveIsNoDeath(t *testing.T) {
 	}
 }
 
-func TestUpdateMetaSpreads(t *testing.T) {
-	bubble(t, 1, LAN, func(t *testing.T, w *world) {
-		w.grow(3)
-		n2 := w.nodes["n2"]
-		for len(w.nodes["n1"].Changed()) > 0 {
-			<-w.nodes["n1"].Changed()
-		}
-		if err := n2.UpdateMeta(Meta{Name: "renamed"}); err != nil {
-			t.Fatal(err)
-		}
-		start := time.Now()
-		<-w.nodes["n1"].Changed()
-		if m := w.member("n1", "n2"); m.Name != "renamed" || m.BootID != n2.cfg.BootID || time.Since(start) > time.Second {
-			t.Errorf("n1 knows %+v after %v", m, time.Since(start))
-		}
-		if err := n2.UpdateMeta(Meta{NodeID: "n3"}); err == nil {
-			t.Error("a node took another's id")
-		}
-	})
-}
-
 func TestCopiedDataDirIsVisible(t *testing.T) {
 	bubble(t, 1, LAN, func(t *testing.T, w *world) {
 		w.grow(3)

@@ -21,8 +21,8 @@
 //   - Up to 10 % of the packets are lost: nothing happens, because probes also go through other nodes
 //     and over TCP.
 //   - All nodes restart, perhaps with new addresses: they find each other by the DNS names of the seeds.
-//   - A node has a different key, cluster or version: Join returns ErrWrongKey, ErrWrongCluster or
-//     ErrIncompatible. Its packets are dropped, and logged at a limited rate.
+//   - A node has a different key, cluster or version: Join returns errWrongKey, errWrongCluster or
+//     errIncompatible. Its packets are dropped, and logged at a limited rate.
 //   - A data dir was copied, and two processes use the same node id: the newest boot counts, and
 //     Member.Conflict is set.
 //   - A node leaves, and another node misses the message: the other node sees it as dead, not as left.

@@ -7,20 +7,20 @@ import (
 )
 
 var (
-	// ErrUnreachable means that nobody answered at the address.
-	ErrUnreachable = errors.New("nobody answers there")
-	// ErrWrongKey means that the other node belongs to this cluster but has a different gossip key.
-	ErrWrongKey = errors.New("the gossip keys differ")
-	// ErrWrongCluster means that the other side closed the connection after it received the cluster id.
+	// errUnreachable means that nobody answered at the address.
+	errUnreachable = errors.New("nobody answers there")
+	// errWrongKey means that the other node belongs to this cluster but has a different gossip key.
+	errWrongKey = errors.New("the gossip keys differ")
+	// errWrongCluster means that the other side closed the connection after it received the cluster id.
 	// memberlist gives no reason, so the other side may also be a different kind of program.
-	ErrWrongCluster = errors.New("it belongs to another cluster or is no selfware node")
-	// ErrIncompatible means that the other node, or a node that it knows, has a different protocol
+	errWrongCluster = errors.New("it belongs to another cluster or is no selfware node")
+	// errIncompatible means that the other node, or a node that it knows, has a different protocol
 	// version.
-	ErrIncompatible = errors.New("protocol versions do not match")
-	// ErrJoin means that the exchange failed for another reason, which the message gives.
-	ErrJoin = errors.New("the exchange failed")
-	// ErrClosed means that this node has left or shut down.
-	ErrClosed = errors.New("gossip has ended")
+	errIncompatible = errors.New("protocol versions do not match")
+	// errJoin means that the exchange failed for another reason, which the message gives.
+	errJoin = errors.New("the exchange failed")
+	// errClosed means that this node has left or shut down.
+	errClosed = errors.New("gossip has ended")
 )
 
 // joinErrorCauses maps phrases in the error messages of memberlist and of the kernel to errors.
@@ -30,16 +30,16 @@ var joinErrorCauses = []struct {
 	words string
 	err   error
 }{
-	{"no installed keys could decrypt", ErrWrongKey},
-	{"is not encrypted", ErrWrongKey},
-	{"protocol version", ErrIncompatible},
-	{"failed to resolve", ErrUnreachable},
-	{"dial tcp", ErrUnreachable},
-	{"dial udp", ErrUnreachable},
-	{"timeout", ErrUnreachable},
-	{"EOF", ErrWrongCluster},
-	{"connection reset", ErrWrongCluster},
-	{"broken pipe", ErrWrongCluster},
+	{"no installed keys could decrypt", errWrongKey},
+	{"is not encrypted", errWrongKey},
+	{"protocol version", errIncompatible},
+	{"failed to resolve", errUnreachable},
+	{"dial tcp", errUnreachable},
+	{"dial udp", errUnreachable},
+	{"timeout", errUnreachable},
+	{"EOF", errWrongCluster},
+	{"connection reset", errWrongCluster},
+	{"broken pipe", errWrongCluster},
 }
 
 // explainMemberlistJoinError explains why a join with one address failed.
@@ -50,7 +50,7 @@ func explainMemberlistJoinError(addr string, err error) error {
 			return fmt.Errorf("cannot join %s: %w", addr, c.err)
 		}
 	}
-	return fmt.Errorf("cannot join %s: %w: %s", addr, ErrJoin, collapseWhitespace(text))
+	return fmt.Errorf("cannot join %s: %w: %s", addr, errJoin, collapseWhitespace(text))
 }
 
 // collapseWhitespace puts the list that hashicorp/go-multierror prints on one line.

@@ -13,9 +13,6 @@ import (
 // leaveTimeout is the default timeout of Leave.
 const leaveTimeout = 5 * time.Second
 
-// updateTimeout bounds how long UpdateMeta waits until the new Meta is sent.
-const updateTimeout = 5 * time.Second
-
 // Gossip is this node's membership in the gossip. All methods may be called from any goroutine.
 type Gossip struct {
 	cfg      Config
@@ -26,7 +23,7 @@ type Gossip struct {
 	list     *memberlist.Memberlist
 	ring     *memberlist.Keyring
 	addr     string        // the address that others use
-	lock     chan struct{} // held by UpdateMeta, Leave and Shutdown; a channel, because they wait while holding it
+	lock     chan struct{} // held by Leave and Shutdown; a channel, because they wait while holding it
 	ended    chan struct{} // closed by stopMemberlist
 }
 
@@ -89,26 +86,6 @@ func (g *Gossip) UseKeys(key, other []byte) error {
 		return err
 	}
 	return g.ring.AddKey(other)
-}
-
-// UpdateMeta sends a new Meta to all other nodes. Empty ids are filled in. The Meta is refused if it has
-// the ids of another node, or is too long, or if gossip has ended. Any other error means that no node
-// received it in time. It then spreads with the next full exchange.
-func (g *Gossip) UpdateMeta(m Meta) error {
-	encoded, err := g.cfg.encodeOwnMeta(m)
-	if err != nil {
-		return err
-	}
-	g.lock <- struct{}{}
-	defer func() { <-g.lock }()
-	if g.hasEnded() {
-		return fmt.Errorf("cannot update this node's description: %w", ErrClosed)
-	}
-	g.delegate.meta.Store(&encoded)
-	if err := g.list.UpdateNode(updateTimeout); err != nil {
-		return fmt.Errorf("cannot spread this node's description: %v", err)
-	}
-	return nil
 }
 
 // Leave announces that this node is leaving, and ends gossip. A timeout of 0 means 5 s. Gossip also ends

@@ -38,19 +38,6 @@ func TestConfigIsChecked(t *testing.T) {
 	}
 }
 
-func TestOversizeMetaIsRefused(t *testing.T) {
-	bubble(t, 1, LAN, func(t *testing.T, w *world) {
-		w.grow(2)
-		if err := w.nodes["n1"].UpdateMeta(Meta{Name: strings.Repeat("x", 500)}); err == nil {
-			t.Error("600 bytes of meta were taken")
-		}
-		pass(time.Second)
-		if m := w.member("n2", "n1"); m.Name != "name-of-n1" {
-			t.Errorf("n1 is now %q", m.Name)
-		}
-	})
-}
-
 // TestLargestMetaCanLeave: what Validate lets through must fit with Leaving set too.
 func TestLargestMetaCanLeave(t *testing.T) {
 	c := Config{NodeID: "n1", BootID: "b1", BootSeq: 1}
@@ -88,11 +75,11 @@ func TestJoinSaysWhyNot(t *testing.T) {
 			addr   string
 			want   error
 		}{
-			{wrongKey, "10.0.0.1:7400", ErrWrongKey},
-			{wrongCluster, "10.0.0.1:7400", ErrWrongCluster},
-			{w.config("n6", "10.0.0.6"), "10.0.0.66:7400", ErrUnreachable},
-			{cutOff, "10.0.0.2:7400", ErrUnreachable},
-			{w.config("n5", "10.0.0.5"), "10.0.0.5:7400", ErrJoin},
+			{wrongKey, "10.0.0.1:7400", errWrongKey},
+			{wrongCluster, "10.0.0.1:7400", errWrongCluster},
+			{w.config("n6", "10.0.0.6"), "10.0.0.66:7400", errUnreachable},
+			{cutOff, "10.0.0.2:7400", errUnreachable},
+			{w.config("n5", "10.0.0.5"), "10.0.0.5:7400", errJoin},
 		} {
 			if err := w.join(c.config, c.addr); !errors.Is(err, c.want) {
 				t.Errorf("%s to %s: got %v, want %v", c.config.NodeID, c.addr, err, c.want)
@@ -127,7 +114,7 @@ func TestOtherProtocolIsRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer n.list.Shutdown()
-		if err := n.joinAddress("10.0.0.1:7400"); !errors.Is(err, ErrIncompatible) {
+		if err := n.joinAddress("10.0.0.1:7400"); !errors.Is(err, errIncompatible) {
 			t.Errorf("join: %v", err)
 		}
 		pass(5 * time.Second)
@@ -157,8 +144,8 @@ func TestRealSockets(t *testing.T) {
 		t.Errorf("foreign address: %v", err)
 	}
 	for want, spoil := range map[error]func(*Config){
-		ErrWrongKey:     func(c *Config) { c.Key = testKey(2) },
-		ErrWrongCluster: func(c *Config) { c.ClusterID = "another" },
+		errWrongKey:     func(c *Config) { c.Key = testKey(2) },
+		errWrongCluster: func(c *Config) { c.ClusterID = "another" },
 		nil:             func(*Config) {},
 	} {
 		other := c

@@ -142,13 +142,13 @@ func pickRandom(addrs []string, k int) []string {
 }
 
 // Join contacts up to 16 addresses of the form "host:port" at the same time. It returns nil if at least
-// one join succeeds. Otherwise the error has a reason for each address: ErrUnreachable, ErrWrongKey,
-// ErrWrongCluster, ErrIncompatible or ErrJoin.
+// one join succeeds. Otherwise the error has a reason for each address: errUnreachable, errWrongKey,
+// errWrongCluster, errIncompatible or errJoin.
 func (g *Gossip) Join(ctx context.Context, addrs ...string) error {
 	found, err := g.resolveAddrs(ctx, addrs)
 	found = slices.DeleteFunc(found, func(a string) bool { return a == g.addr })
 	if len(found) == 0 && err == nil {
-		return fmt.Errorf("cannot join %v: %w: it names no other node", addrs, ErrJoin)
+		return fmt.Errorf("cannot join %v: %w: it names no other node", addrs, errJoin)
 	}
 	joined, joinErr := g.joinAll(ctx, found[:min(len(found), maxSeeds+maxDead)])
 	if joined > 0 {
@@ -177,7 +177,7 @@ func (g *Gossip) joinAll(ctx context.Context, addrs []string) (joined int, err e
 		case <-ctx.Done():
 			return joined, ctx.Err()
 		case <-g.ended:
-			return joined, fmt.Errorf("cannot join: %w", ErrClosed)
+			return joined, fmt.Errorf("cannot join: %w", errClosed)
 		}
 	}
 	slices.SortFunc(errs, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
@@ -199,7 +199,7 @@ func (g *Gossip) resolveAddrs(ctx context.Context, addrs []string) (found []stri
 	for _, a := range addrs {
 		ips, port, err := g.lookupAddr(ctx, a)
 		if err != nil {
-			errs = append(errs, fmt.Errorf("cannot join %s: %w: %v", a, ErrUnreachable, err))
+			errs = append(errs, fmt.Errorf("cannot join %s: %w: %v", a, errUnreachable, err))
 			continue
 		}
 		for _, ip := range ips[:min(len(ips), maxIPs)] {

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster"
-	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/internal/agent"
 	"github.com/selfware/selfware/internal/agent/table"
+	"github.com/selfware/selfware/internal/process/functions"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/process/runner/logs"
@@ -69,7 +69,7 @@ func (e *Embed) Validate() error {
 
 // embedHost is what an embedded node has instead of a keeper.
 type embedHost struct {
-	functions function.Registry
+	functions functions.Registry
 	table     *table.Table
 	record    *leftover.Record // the lock of the data dir
 
@@ -253,7 +253,7 @@ func (w wrappingListener) Accept() (net.Conn, error) {
 }
 
 // functionRegistry returns the registered functions, or nil if the node is not embedded.
-func (n *Node) functionRegistry() *function.Registry {
+func (n *Node) functionRegistry() *functions.Registry {
 	if n.host == nil {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/selfware/selfware/internal/model/envfile"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/tree"
 )
@@ -50,7 +51,7 @@ func TestFilesOfReleases(t *testing.T) {
 		if err != nil || !stored.HasServiceRules() {
 			return
 		}
-		s.KeepEnvFormats(&stored) // as an apply does
+		envfile.KeepFormats(&s, &stored) // as an apply does
 		keepJobsUnleased(s.Children, stored.Children)
 		got, err := json.Marshal(s)
 		if err != nil {

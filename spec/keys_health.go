@@ -9,21 +9,21 @@ import (
 
 // Defaults of a probe that Parse fills in.
 const (
-	DefaultProbeInterval = 250 * time.Millisecond
-	DefaultProbeTimeout  = time.Second
-	DefaultStartTimeout  = 60 * time.Second
+	defaultProbeInterval = 250 * time.Millisecond
+	defaultProbeTimeout  = time.Second
+	defaultStartTimeout  = 60 * time.Second
 )
 
 // Defaults of a liveness check that Parse fills in. They are the same as in Kubernetes.
 const (
-	DefaultLivenessInterval = 10 * time.Second
-	DefaultLivenessTimeout  = time.Second
-	DefaultFailureThreshold = 3
-	DefaultSuccessThreshold = 1
+	defaultLivenessInterval = 10 * time.Second
+	defaultLivenessTimeout  = time.Second
+	defaultFailureThreshold = 3
+	defaultSuccessThreshold = 1
 )
 
-// DefaultReadinessInterval is the time between two readiness checks.
-const DefaultReadinessInterval = time.Second
+// defaultReadinessInterval is the time between two readiness checks.
+const defaultReadinessInterval = time.Second
 
 // maxThreshold limits the number of results in a row that a check can require.
 const maxThreshold = 1000
@@ -42,13 +42,13 @@ var probeTable = table[tree.Probe]{name: "probe", doc: "How to tell that a progr
 				"or when a container without `ports` listens on any TCP port that other containers can reach."},
 			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(p *tree.Probe) *time.Duration { return &p.Delay }),
 		bind(entry[tree.Probe]{name: "interval", field: "Probe.Interval", doc: "Time between two checks.", examples: []any{"500ms"}},
-			durationKind(time.Millisecond, maxDuration), DefaultProbeInterval, func(p *tree.Probe) *time.Duration { return &p.Interval }),
+			durationKind(time.Millisecond, maxDuration), defaultProbeInterval, func(p *tree.Probe) *time.Duration { return &p.Interval }),
 		bind(entry[tree.Probe]{name: "timeout", field: "Probe.Timeout", doc: "Time that one check may take.", examples: []any{"2s"}},
-			durationKind(time.Millisecond, maxDuration), DefaultProbeTimeout, func(p *tree.Probe) *time.Duration { return &p.Timeout }),
+			durationKind(time.Millisecond, maxDuration), defaultProbeTimeout, func(p *tree.Probe) *time.Duration { return &p.Timeout }),
 		bind(entry[tree.Probe]{name: "start_timeout", field: "Probe.StartTimeout", doc: "A program that has not started after this long is killed, which counts as a crash.", examples: []any{"30s"}},
-			durationKind(time.Millisecond, maxDuration), DefaultStartTimeout, func(p *tree.Probe) *time.Duration { return &p.StartTimeout }),
+			durationKind(time.Millisecond, maxDuration), defaultStartTimeout, func(p *tree.Probe) *time.Duration { return &p.StartTimeout }),
 		bind(entry[tree.Probe]{name: "success_threshold", field: "Probe.SuccessThreshold", doc: "Successes in a row after which the program has started.", examples: []any{2}},
-			intKind(1, maxThreshold), DefaultSuccessThreshold, func(p *tree.Probe) *int { return &p.SuccessThreshold }),
+			intKind(1, maxThreshold), defaultSuccessThreshold, func(p *tree.Probe) *int { return &p.SuccessThreshold }),
 	)}
 
 var livenessTable = table[tree.Liveness]{name: "liveness",
@@ -63,14 +63,14 @@ var livenessTable = table[tree.Liveness]{name: "liveness",
 				"tells it how often (sd_notify(3), WatchdogSec). It is unhealthy after twice that time without a report, or when it sends WATCHDOG=trigger."},
 			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(l *tree.Liveness) *time.Duration { return &l.Heartbeat }),
 		bind(entry[tree.Liveness]{name: "interval", field: "Liveness.Interval", doc: "Time between two checks. The first comes this long after the program has started.", examples: []any{"5s"}},
-			durationKind(time.Millisecond, maxDuration), DefaultLivenessInterval, func(l *tree.Liveness) *time.Duration { return &l.Interval }),
+			durationKind(time.Millisecond, maxDuration), defaultLivenessInterval, func(l *tree.Liveness) *time.Duration { return &l.Interval }),
 		bind(entry[tree.Liveness]{name: "timeout", field: "Liveness.Timeout", doc: "Time that one check may take.", examples: []any{"2s"}},
-			durationKind(time.Millisecond, maxDuration), DefaultLivenessTimeout, func(l *tree.Liveness) *time.Duration { return &l.Timeout }),
+			durationKind(time.Millisecond, maxDuration), defaultLivenessTimeout, func(l *tree.Liveness) *time.Duration { return &l.Timeout }),
 		bind(entry[tree.Liveness]{name: "failure_threshold", field: "Liveness.FailureThreshold", doc: "Failures in a row after which the program is unhealthy.", examples: []any{1}},
-			intKind(1, maxThreshold), DefaultFailureThreshold, func(l *tree.Liveness) *int { return &l.FailureThreshold }),
+			intKind(1, maxThreshold), defaultFailureThreshold, func(l *tree.Liveness) *int { return &l.FailureThreshold }),
 		bind(entry[tree.Liveness]{name: "success_threshold", field: "Liveness.SuccessThreshold", examples: []any{2},
 			doc: "Successes in a row after which a program with a warning is healthy again."},
-			intKind(1, maxThreshold), DefaultSuccessThreshold, func(l *tree.Liveness) *int { return &l.SuccessThreshold }),
+			intKind(1, maxThreshold), defaultSuccessThreshold, func(l *tree.Liveness) *int { return &l.SuccessThreshold }),
 		bind(entry[tree.Liveness]{name: "severity", field: "Liveness.Severity", examples: []any{"fatal"},
 			doc: "What happens when the program is unhealthy: `warning` is only reported; `critical` is a crash, so it is stopped, and " +
 				"restarted as `restart_type` and the restart policy say; `fatal` makes its supervisor give up at once, without a restart."},
@@ -85,13 +85,13 @@ var readinessTable = table[tree.Readiness]{name: "readiness",
 		grpc: func(q *tree.Readiness) *string { return &q.GRPC }, exec: func(q *tree.Readiness) *[]string { return &q.Exec },
 	}),
 		bind(entry[tree.Readiness]{name: "interval", field: "Readiness.Interval", doc: "Time between two checks.", examples: []any{"5s"}},
-			durationKind(time.Millisecond, maxDuration), DefaultReadinessInterval, func(q *tree.Readiness) *time.Duration { return &q.Interval }),
+			durationKind(time.Millisecond, maxDuration), defaultReadinessInterval, func(q *tree.Readiness) *time.Duration { return &q.Interval }),
 		bind(entry[tree.Readiness]{name: "timeout", field: "Readiness.Timeout", doc: "Time that one check may take.", examples: []any{"2s"}},
-			durationKind(time.Millisecond, maxDuration), DefaultProbeTimeout, func(q *tree.Readiness) *time.Duration { return &q.Timeout }),
+			durationKind(time.Millisecond, maxDuration), defaultProbeTimeout, func(q *tree.Readiness) *time.Duration { return &q.Timeout }),
 		bind(entry[tree.Readiness]{name: "failure_threshold", field: "Readiness.FailureThreshold", doc: "Failures in a row after which the program is no longer ready.", examples: []any{1}},
-			intKind(1, maxThreshold), DefaultFailureThreshold, func(q *tree.Readiness) *int { return &q.FailureThreshold }),
+			intKind(1, maxThreshold), defaultFailureThreshold, func(q *tree.Readiness) *int { return &q.FailureThreshold }),
 		bind(entry[tree.Readiness]{name: "success_threshold", field: "Readiness.SuccessThreshold", doc: "Successes in a row after which the program is ready.", examples: []any{2}},
-			intKind(1, maxThreshold), DefaultSuccessThreshold, func(q *tree.Readiness) *int { return &q.SuccessThreshold }),
+			intKind(1, maxThreshold), defaultSuccessThreshold, func(q *tree.Readiness) *int { return &q.SuccessThreshold }),
 	)}
 
 // The keys that select the type of a health check. A startup, readiness or liveness check must have

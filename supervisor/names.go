@@ -124,7 +124,6 @@ const (
 	VerdictStopped  Verdict = tree.VerdictStopped
 	VerdictRemove   Verdict = tree.VerdictRemove
 	VerdictWait     Verdict = tree.VerdictWait
-	VerdictUpdate   Verdict = tree.VerdictUpdate
 	VerdictPause    Verdict = tree.VerdictPause
 	VerdictResume   Verdict = tree.VerdictResume
 	VerdictReset    Verdict = tree.VerdictReset
@@ -151,7 +150,6 @@ const (
 	CauseOrdered    CauseKind = tree.CauseOrdered
 	CauseOperator   CauseKind = tree.CauseOperator
 	CauseResume     CauseKind = tree.CauseResume
-	CauseUpdate     CauseKind = tree.CauseUpdate
 )
 
 // Budget says how much of its restart limit a child has used.

@@ -1,8 +1,6 @@
 package tree
 
 import (
-	"strings"
-
 	"github.com/selfware/selfware/tree/message"
 )
 
@@ -19,9 +17,6 @@ const (
 
 // FuncLabel returns the label of the nodes whose program has registered a function.
 func FuncLabel(name string) string { return funcPrefix + name }
-
-// LabelFunc returns the name of the function in a label made by FuncLabel. ok is false for other labels.
-func LabelFunc(label string) (name string, ok bool) { return strings.CutPrefix(label, funcPrefix) }
 
 // ValidFunc checks the name of a function: 1 to 64 letters, digits, '-', '_' and '.'.
 func ValidFunc(name string) error { return validateID(name) }

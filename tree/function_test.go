@@ -28,12 +28,3 @@ func TestFunctionSettings(t *testing.T) {
 		w.Program = &Program{Func: "f", Probe: &Probe{Notify: true}, Liveness: &Liveness{Heartbeat: 1}}
 	})
 }
-
-func TestFuncLabel(t *testing.T) {
-	if name, ok := LabelFunc(FuncLabel("mailer")); !ok || name != "mailer" {
-		t.Errorf("got %q, %v", name, ok)
-	}
-	if _, ok := LabelFunc("disk"); ok {
-		t.Error("disk is taken for the label of a function")
-	}
-}

@@ -133,6 +133,3 @@ func (c Cause) endedOrFailed() text {
 	}
 	return newMessage("failed")
 }
-
-// Asked returns who asked and why, as it appears in sentences.
-func Asked(by, why string) string { return renderText(describeRequester(by, why)) }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/tree"
 )
 
 // Span writes a duration in its largest unit, as "18 min".
@@ -57,11 +56,6 @@ func commandRemedy(text, command string, args ...string) Remedy {
 // actionRemedy returns a remedy that a button can also carry out.
 func actionRemedy(text, operation, target string) Remedy {
 	return Remedy{Text: text, Command: Action{Operation: operation, Target: target}.CommandLine(), Action: operation, Target: target}
-}
-
-// Budget formats the state of a restart window.
-func Budget(b tree.Budget) string {
-	return fmt.Sprintf("%d of %d in %s", b.Used, b.Max, Span(b.Period))
 }
 
 func seeWhyRemedy(path string) Remedy { return commandRemedy("See what led to it", "why", path) }

@@ -31,8 +31,8 @@ func (c *Client) RemoveSecret(ctx context.Context, name string) (apitype.Done, e
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/secrets/" + url.PathEscape(name)})
 }
 
-// RestoreWithSecrets restores the backup of another cluster together with the values that
-// api.SavedSecrets and api.SavedNotifyURL return.
+// RestoreWithSecrets restores the backup of another cluster together with its decrypted secrets and the URL for
+// its notifications.
 func (c *Client) RestoreWithSecrets(ctx context.Context, restore apitype.Restore) (apitype.Done, error) {
 	r := request{method: http.MethodPost, path: "/v1/raft/restore", slow: true, keyless: true}
 	r.setJSONBody(restore)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
 )
@@ -38,9 +39,9 @@ func (a *Agent) foldersOf(path, instance string, p *tree.Program, shared *tree.V
 // then waits for the content of p, and for the content of any child that writes to the whole volume.
 func listUsesOfVolume(name string, p *tree.Program, shared *tree.VolumeUses) []tree.VolumeUse {
 	if shared == nil {
-		shared = &tree.VolumeUses{List: []tree.VolumeUse{{Volume: name, Content: tree.UnknownContent}}}
+		shared = &tree.VolumeUses{List: []tree.VolumeUse{{Volume: name, Content: volumeuse.UnknownContent}}}
 		for _, v := range p.Volumes {
-			shared.List = append(shared.List, p.DescribeUse(v))
+			shared.List = append(shared.List, volumeuse.Describe(p, v))
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(shared.List), func(u tree.VolumeUse) bool { return u.Volume != name || u.Content == "" })

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/supervisor/breaker"
@@ -63,14 +63,11 @@ func treeNamesFor(v fsm.View, path string) []string {
 	return []string{tree.TreeName(path)}
 }
 
-// isSelected reports whether a child is at or below a path. The empty path selects all children.
-func isSelected(child, path string) bool { return path == "" || strings.HasPrefix(child+"/", path+"/") }
-
 func (p *rebalancer) spreadInstances(path string) (all []Rebalance) {
 	for _, name := range treeNamesFor(p.v, path) {
 		for _, set := range p.unevenSets(name) {
 			couldNotStart := p.withDowntime && len(set.t.WaitsFor()) > 0
-			if !isSelected(set.path, path) || !set.isCalm() || couldNotStart {
+			if !paths.Selects(path, set.path) || !set.isCalm() || couldNotStart {
 				continue
 			}
 			moves, holds := p.planSpreadingMoves(set, p.healthy, len(set.instances)), holdsOf(set)

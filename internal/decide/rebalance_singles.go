@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -28,7 +29,7 @@ func ListAllRebalances(v fsm.View, path string) (instances, withDowntime []Rebal
 			workers = append(workers, listMovableSingles(t, t.Root(), t.Spec().Strategy)...)
 		}
 	}
-	workers = slices.DeleteFunc(workers, func(w core.Inspected) bool { return !isSelected(w.Path(), path) })
+	workers = slices.DeleteFunc(workers, func(w core.Inspected) bool { return !paths.Selects(path, w.Path()) })
 	return instances, append(withDowntime, p.spreadSingles(workers)...)
 }
 

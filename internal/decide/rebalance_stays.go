@@ -2,6 +2,7 @@ package decide
 
 import (
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -40,7 +41,7 @@ func ListStays(v fsm.View, path string, moves []Rebalance) (stays []Stay) {
 		isUnsteady := findUnsteadyChildren(t)
 		for c := range t.Inspect() {
 			isCrowded := c.Wanted() && after.onNode[v.Where()[c.Path()]] >= crowded
-			if !isCrowded || isMoving[c.Path()] || c.PerNode() || c.Spec().Job != nil || !isSelected(c.Path(), path) {
+			if !isCrowded || isMoving[c.Path()] || c.PerNode() || c.Spec().Job != nil || !paths.Selects(path, c.Path()) {
 				continue
 			}
 			stay := Stay{c.Pool(), explainStay(t, c, singles[c.Path()], isUnsteady[c.Path()] || !c.Named() && isUnsteady[c.Pool()])}

@@ -2,9 +2,9 @@ package decide
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -35,5 +35,5 @@ func homesToAvoid(v fsm.View, r tree.Request) (nodes []string) {
 
 // namesPath reports whether path is at or below one of the paths in list.
 func namesPath(list []string, path string) bool {
-	return slices.ContainsFunc(list, func(above string) bool { return path == above || strings.HasPrefix(path, above+"/") })
+	return slices.ContainsFunc(list, func(above string) bool { return paths.IsWithin(path, above) })
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/tree"
@@ -84,7 +85,7 @@ func (s *volumeState) usedBy(p program) (volumes []fsm.Volume) {
 	for _, wanted := range p.spec.Program.Volumes {
 		name := wanted.FullName(tree.TreeName(p.path), "")
 		for _, v := range s.volumes {
-			if v.Name == name || strings.HasPrefix(v.Name, name+"/") {
+			if paths.IsWithin(v.Name, name) {
 				volumes = append(volumes, v)
 			}
 		}

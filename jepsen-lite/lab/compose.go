@@ -73,9 +73,6 @@ func newComposeLab(cfg Config) (Lab, error) {
 	return l, nil
 }
 
-// Backend implements Lab.
-func (l *composeLab) Backend() string { return "compose" }
-
 // Can implements Lab.
 func (l *composeLab) Can() Caps { return l.can }
 

@@ -3,7 +3,6 @@ package lab
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"strings"
 	"time"
@@ -12,8 +11,6 @@ import (
 // Lab is a cluster of real nodes. Only one goroutine may inject faults. Nodes and the read-only methods
 // of Node may be called from any goroutine.
 type Lab interface {
-	// Backend is "netns", "loopback" or "compose".
-	Backend() string
 	// Can returns the faults that this lab supports. It may be called before Start.
 	Can() Caps
 	// Start creates Config.Nodes nodes, and returns once all are alive and enough of them vote (see
@@ -267,9 +264,6 @@ type Config struct {
 	// RealDisk asks for CanDiskFlood: all data dirs are on the disk of /var/tmp. That disk is never filled or cut off.
 	RealDisk bool
 }
-
-// Random is the source of random numbers for faults.
-type Random = rand.Rand
 
 // Unable is the error for a lab or a fault that is not possible on this machine. The tester then exits
 // with code 2, not 1.

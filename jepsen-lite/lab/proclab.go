@@ -50,9 +50,6 @@ type procLab struct {
 	closed bool
 }
 
-// Backend implements Lab.
-func (l *procLab) Backend() string { return l.cfg.Backend }
-
 // Can implements Lab.
 func (l *procLab) Can() Caps { return l.can }
 

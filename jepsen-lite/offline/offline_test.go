@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -124,7 +125,7 @@ func TestReadAfterRecovery(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := cluster.Recover(s, "n1", "127.0.0.1:7401"); err != nil {
+	if err := cluster.Recover(s, "n1", "127.0.0.1:7401", gossip.LAN); err != nil {
 		t.Fatal(err)
 	}
 	last := uint64(len(all))

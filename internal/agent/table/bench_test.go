@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/process/functions"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/tree"
@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 // iteration, one right after the other. Of a process that is its exec: what the program
 // does to come up is not in it.
 func BenchmarkStart(b *testing.B) {
-	tables := map[string]agent.Processes{"function": functions(b), "process": processes(b)}
+	tables := map[string]agent.Processes{"function": functionTable(b), "process": processes(b)}
 	programs := map[string]*tree.Program{"function": {Func: "f"}, "process": {Argv: []string{"sleep", "1000"}}}
 	took := make(map[string][]time.Duration)
 	epoch := tree.Epoch(0)
@@ -62,8 +62,8 @@ func await(b *testing.B, table agent.Processes, kind runner.EventKind) {
 	}
 }
 
-func functions(b *testing.B) agent.Processes {
-	funcs := new(function.Registry)
+func functionTable(b *testing.B) agent.Processes {
+	funcs := new(functions.Registry)
 	if err := funcs.Register("f", untilDone); err != nil {
 		b.Fatal(err)
 	}

@@ -12,10 +12,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/internal/agent"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/process/functions"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/supervisor/health"
 	"github.com/selfware/selfware/tree"
@@ -39,7 +39,7 @@ type Config struct {
 	// Node is the name of the node.
 	Node string
 	// Functions are the functions of the program. Required.
-	Functions *function.Registry
+	Functions *functions.Registry
 	// Fatal is called when an exclusive function is still running after the lease of its node has
 	// expired. It must exit the process. Required.
 	Fatal func(error)

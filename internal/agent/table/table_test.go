@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/internal/agent"
+	"github.com/selfware/selfware/internal/process/functions"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -23,7 +24,7 @@ import (
 type rig struct {
 	*Table
 	t     *testing.T
-	funcs *function.Registry
+	funcs *functions.Registry
 	fatal []error
 	over  context.CancelFunc
 	ended chan error
@@ -31,7 +32,7 @@ type rig struct {
 
 func newRig(t *testing.T) *rig {
 	began := time.Now()
-	r := &rig{t: t, funcs: new(function.Registry), ended: make(chan error, 1)}
+	r := &rig{t: t, funcs: new(functions.Registry), ended: make(chan error, 1)}
 	var err error
 	r.Table, err = New(Config{
 		Node: "n1", Functions: r.funcs, Fatal: func(err error) { r.fatal = append(r.fatal, err) },

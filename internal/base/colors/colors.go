@@ -1,10 +1,9 @@
 package colors
 
 import (
-	"regexp"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/textutil"
 )
 
@@ -18,19 +17,15 @@ func colorPattern(escape string) string {
 }
 
 var (
-	rawColor = compileOnce(colorPattern(`\x1b`))
+	rawColor = lazyregexp.New(colorPattern(`\x1b`))
 	// quotedColor matches a color in a quoted string. It also matches an escaped backslash, which must not begin a color.
-	quotedColor = compileOnce(`(\\\\)|` + colorPattern(`\\x1b`))
+	quotedColor = lazyregexp.New(`(\\\\)|` + colorPattern(`\\x1b`))
 	// blankedColor and blankedReset match sequences whose escape character has become a space.
-	blankedColor = compileOnce(`(^| )(\(B )?` + code)
-	blankedReset = compileOnce(` \[(0*|39)m`)
+	blankedColor = lazyregexp.New(`(^| )(\(B )?` + code)
+	blankedReset = lazyregexp.New(` \[(0*|39)m`)
 	// blankedErase matches a color of grep. Plain text can begin with "[K" too, so it applies only beside grep's reset.
-	blankedErase = compileOnce(`(` + code + `) \[K`)
+	blankedErase = lazyregexp.New(`(` + code + `) \[K`)
 )
-
-func compileOnce(pattern string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
-}
 
 // Remove returns a program's output without its colors.
 func Remove(output string) string { return rawColor().ReplaceAllString(output, "") }

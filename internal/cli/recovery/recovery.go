@@ -272,7 +272,7 @@ func (r Report) Write() error {
 	// this node.
 	err = node.Recovered(d.Path)
 	if err == nil {
-		err = cluster.RecoverWithProfile(store, d.ID, d.address, settings.Profile)
+		err = cluster.Recover(store, d.ID, d.address, settings.Profile)
 	}
 	return errors.Join(err, store.Close())
 }

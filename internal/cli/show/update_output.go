@@ -1,12 +1,11 @@
 package show
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/view"
 )
@@ -15,9 +14,7 @@ import (
 const maxJoinedLines = 3
 
 // trailingQuote matches the program output at the end of the reason of a failed update.
-var trailingQuote = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(textutil.OutputQuote + `("(?:\\.|[^"\\])*")$`)
-})
+var trailingQuote = lazyregexp.New(textutil.OutputQuote + `("(?:\\.|[^"\\])*")$`)
 
 // splitQuotedOutput separates the reason of a failed update from the lines of output that it quotes.
 func splitQuotedOutput(why string) (reason string, output []string) {

@@ -5,11 +5,10 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -90,7 +89,7 @@ func (pl *planner) wasVolumeInVersion03(l listing) bool {
 	}
 }
 
-var notInName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[^\w-]+|-\W+`) })
+var notInName = lazyregexp.New(`[^\w-]+|-\W+`)
 
 // proposeName returns the best name for attempt 0, and another name for each later attempt.
 func (l listing) proposeName(attempt int) string {

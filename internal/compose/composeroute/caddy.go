@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 )
 
 // The settings of caddy-docker-proxy that are converted, or that do not decide who gets through.
@@ -17,8 +19,8 @@ const (
 )
 
 var (
-	caddyBlockSuffix = lazyRegexp(`^(_\d+)?$`)
-	caddyUpstreams   = lazyRegexp(`^\{\{\s*upstreams\s*(http|h2c)?\s*(\d*)\s*\}\}$`)
+	caddyBlockSuffix = lazyregexp.New(`^(_\d+)?$`)
+	caddyUpstreams   = lazyregexp.New(`^\{\{\s*upstreams\s*(http|h2c)?\s*(\d*)\s*\}\}$`)
 )
 
 func (f *finder) findCaddyRoutes() {

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/base/paths"
 )
 
 // maxFiles limits the entries that are listed in a mounted folder, with its subfolders.
@@ -38,10 +40,6 @@ func (f *finder) readFileOnce(name string) (string, error) {
 	return file.text, file.err
 }
 
-func isWithin(name, folder string) bool {
-	return name == folder || strings.HasPrefix(name, strings.TrimSuffix(folder, "/")+"/")
-}
-
 func (p *proxy) listMounts() {
 	for _, m := range p.self.Mounts {
 		switch target := path.Join("/", m.Target); {
@@ -66,7 +64,7 @@ func (p *proxy) listMounts() {
 // findMount returns the innermost mount that has a path of the proxy's container, or nil.
 func (p *proxy) findMount(name string) (found *mount) {
 	for _, m := range p.mounts {
-		if isWithin(name, m.target) && (found == nil || len(m.target) >= len(found.target)) {
+		if paths.IsWithin(name, strings.TrimSuffix(m.target, "/")) && (found == nil || len(m.target) >= len(found.target)) {
 			found = m
 		}
 	}

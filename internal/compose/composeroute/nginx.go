@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/compose"
 )
 
@@ -33,7 +35,7 @@ const (
 )
 
 // nginxFiller matches comments, and the block with which acme-companion answers the CA.
-var nginxFiller = lazyRegexp(`(?m)(^|;)\s*#.*|location \^~ /\.well-known/acme-challenge/ \{[^{}]*\}`)
+var nginxFiller = lazyregexp.New(`(?m)(^|;)\s*#.*|location \^~ /\.well-known/acme-challenge/ \{[^{}]*\}`)
 
 type nginxProxy struct {
 	*proxy
@@ -75,8 +77,8 @@ func (p *nginxProxy) checkMount(m *mount) {
 	if isListed(harmlessMounts+" "+knownNginxMounts, m.target) {
 		return
 	}
-	isCertificates, isPasswords := isWithin(m.target, nginxCertificates), isWithin(m.target, nginxPasswords)
-	if !isCertificates && !isPasswords && !isWithin(m.target, "/etc/nginx/vhost.d") && !isWithin(m.target, "/etc/nginx/conf.d") {
+	isCertificates, isPasswords := paths.IsWithin(m.target, nginxCertificates), paths.IsWithin(m.target, nginxPasswords)
+	if !isCertificates && !isPasswords && !paths.IsWithin(m.target, "/etc/nginx/vhost.d") && !paths.IsWithin(m.target, "/etc/nginx/conf.d") {
 		p.refuseSetting("the mount", m.target)
 		return
 	}

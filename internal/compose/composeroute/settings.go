@@ -7,12 +7,11 @@ import (
 	"maps"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/model/composeenv"
 	"github.com/selfware/selfware/spec"
@@ -92,11 +91,6 @@ func isListed(patterns, text string) bool {
 	return false
 }
 
-// lazyRegexp compiles an expression at its first use, because every child is started through this program.
-func lazyRegexp(expr string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
-}
-
 func splitList(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
 
 func isTrue(text string) bool {
@@ -161,7 +155,7 @@ func (f *finder) readService(from *compose.Service, network Attachment) *service
 }
 
 // settingInImage matches the labels and variables of proxies, which a container inherits from its image.
-var settingInImage = lazyRegexp(`(?i)\btraefik\.(http|tcp|enable)|[\s"']caddy(_\d+)?(\.\S+)?["']?=|nginx-proxy\.nginx-proxy\.|\b(NETWORK_ACCESS|VIRTUAL_(HOST|PATH|PORT|DEST))`)
+var settingInImage = lazyregexp.New(`(?i)\btraefik\.(http|tcp|enable)|[\s"']caddy(_\d+)?(\.\S+)?["']?=|nginx-proxy\.nginx-proxy\.|\b(NETWORK_ACCESS|VIRTUAL_(HOST|PATH|PORT|DEST))`)
 
 func (f *finder) readBuild(s *service) {
 	build := s.Settings.Get("build")

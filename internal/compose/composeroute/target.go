@@ -6,13 +6,14 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/compose"
 )
 
 // imagesWithPort80 expose only port 80, except with a tag for PHP-FPM.
 const imagesWithPort80 = "nginx httpd wordpress nextcloud drupal joomla matomo mediawiki phpmyadmin traefik/whoami containous/whoami"
 
-var exposeInstruction = lazyRegexp(`(?im)^[ \t]*EXPOSE[ \t]+(.*)`)
+var exposeInstruction = lazyregexp.New(`(?im)^[ \t]*EXPOSE[ \t]+(.*)`)
 
 // checkTarget checks that the proxy can pass requests to a service, and that the nodes can too.
 func (p *proxy) checkTarget(r *Route, s *service) {

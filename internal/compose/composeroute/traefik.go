@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 )
 
 // The labels of Traefik that are converted, or that do not decide who gets through.
@@ -17,7 +19,7 @@ const (
 	knownServiceValues  = "loadbalancer.server.scheme=http loadbalancer.server.scheme=h2c loadbalancer.passhostheader=true"
 )
 
-var traefikVersion1 = lazyRegexp(`traefik:(v?1([.@-]|$)|maroilles|alpine)`)
+var traefikVersion1 = lazyregexp.New(`traefik:(v?1([.@-]|$)|maroilles|alpine)`)
 
 type traefik struct {
 	*proxy

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -157,7 +158,7 @@ func (t *traefik) listDynamicFiles(folder string) []string {
 		root := m.target
 		if m == around {
 			root = folder
-		} else if !isWithin(root, folder) {
+		} else if !paths.IsWithin(root, strings.TrimSuffix(folder, "/")) {
 			continue
 		}
 		files, err := t.listMountedFiles(root)

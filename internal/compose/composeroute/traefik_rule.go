@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/site"
 )
 
@@ -13,8 +14,8 @@ const maxRuleLength = 8192
 const ruleArgument = "(?:`[^`]*`|\"[^\"\\\\]*\")"
 
 var (
-	ruleMatcher   = lazyRegexp(`^(\w+)\s*\(\s*(` + ruleArgument + `(?:\s*,\s*` + ruleArgument + `)*)\s*\)`)
-	ruleArguments = lazyRegexp(ruleArgument)
+	ruleMatcher   = lazyregexp.New(`^(\w+)\s*\(\s*(` + ruleArgument + `(?:\s*,\s*` + ruleArgument + `)*)\s*\)`)
+	ruleArguments = lazyregexp.New(ruleArgument)
 )
 
 // matcher is a condition in one of Traefik's rules or constraints, such as Host(`a`). A negation has the name "!".

@@ -3,11 +3,11 @@ package composeenv
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"unicode"
+
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 )
 
 // Entry is a variable in an env file.
@@ -119,7 +119,7 @@ func (p *parser) parseValue() (string, error) {
 }
 
 // escapePattern matches the escapes that Compose accepts between double quotes.
-var escapePattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\\([abfnrtv"\\$]|0[0-3][0-7]{2})`) })
+var escapePattern = lazyregexp.New(`\\([abfnrtv"\\$]|0[0-3][0-7]{2})`)
 
 func resolveEscape(escape string) string {
 	if escape == `\$` {

@@ -2,16 +2,15 @@ package envfile
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/model/composeenv"
 )
 
 // usualName matches the names that an error may show. What else stands before an = may be a part of a secret.
-var usualName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z_][\w.-]{0,63}$`) })
+var usualName = lazyregexp.New(`^[A-Za-z_][\w.-]{0,63}$`)
 
 // ParseEither returns the KEY=VALUE entries of a file whose format is not known. It refuses the file if a value depends on
 // the program that it was written for.

@@ -2,10 +2,9 @@ package envfile
 
 import (
 	"errors"
-	"regexp"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/textutil/textfile"
 )
 
@@ -15,13 +14,9 @@ const byteOrderMark = "\ufeff"
 
 var (
 	// quotedAssignment matches a line whose whole value is in quotes.
-	quotedAssignment = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^[^\r#=]*=[ \t]*("([^"\\]|\\.)*"|'[^']*')\s*$`)
-	})
+	quotedAssignment = lazyregexp.New(`^[^\r#=]*=[ \t]*("([^"\\]|\\.)*"|'[^']*')\s*$`)
 	// ordinaryAssignment matches the start of a line that sets a variable with an ordinary name.
-	ordinaryAssignment = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^\s*(export\s+)?[\pL_][\pL\pN_.-]*\s*=`)
-	})
+	ordinaryAssignment = lazyregexp.New(`^\s*(export\s+)?[\pL_][\pL\pN_.-]*\s*=`)
 )
 
 // decodeEnvFile returns the text of a file without byte order marks, and with Unix line endings. A carriage

@@ -33,32 +33,6 @@ var limitNames = map[string]int{
 // LimitNames lists the limits that Spec.Limits may name, sorted.
 func LimitNames() []string { return slices.Sorted(maps.Keys(limitNames)) }
 
-// ParseLimit reads "1024", "1024:4096" (soft:hard) or "unlimited".
-func ParseLimit(s string) (Limit, error) {
-	soft, hard, two := strings.Cut(s, ":")
-	if !two {
-		hard = soft
-	}
-	var l Limit
-	for _, part := range []struct {
-		text string
-		to   *uint64
-	}{{soft, &l.Soft}, {hard, &l.Hard}} {
-		n, err := strconv.ParseUint(part.text, 10, 64)
-		if part.text == "unlimited" {
-			n, err = Unlimited, nil
-		}
-		if err != nil {
-			return Limit{}, fmt.Errorf("cannot read limit %q: it is not a number, SOFT:HARD or unlimited", s)
-		}
-		*part.to = n
-	}
-	if l.Soft > l.Hard {
-		return Limit{}, fmt.Errorf("cannot read limit %q: soft is above hard", s)
-	}
-	return l, nil
-}
-
 // Limits and a sandbox must be set in the new process before its program runs, which Go's fork cannot do. So
 // a child with limits or a sandbox starts as this binary, the helper, which sets them and then executes the
 // program: see package exechelper. That costs a few milliseconds. A child whose exec a user could delay also

@@ -2,9 +2,9 @@ package runner
 
 import (
 	"os"
-	"regexp"
 	"strings"
-	"sync"
+
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 )
 
 // Two things in the environment of a child depend on what its command will do, but must be chosen before
@@ -15,13 +15,7 @@ import (
 const maxScriptBytes = 64 << 10
 
 // entersNetworkNamespace matches the usual commands that enter another network namespace.
-var entersNetworkNamespace = lazyRegexp(`\b(unshare|nsenter|firejail)\b[^\n;|&]*\s(-[a-zA-Z]*n|--net)|\bnetns\s+exec\b|--unshare-(net|all)|--private-network|CLONE_NEWNET`)
-
-// lazyRegexp compiles pattern at its first use. The keeper and the helper are this binary too, and
-// should not pay for patterns that they never use.
-func lazyRegexp(pattern string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
-}
+var entersNetworkNamespace = lazyregexp.New(`\b(unshare|nsenter|firejail)\b[^\n;|&]*\s(-[a-zA-Z]*n|--net)|\bnetns\s+exec\b|--unshare-(net|all)|--private-network|CLONE_NEWNET`)
 
 // notifyPlan is what a launch needs for sd_notify(3).
 type notifyPlan struct {

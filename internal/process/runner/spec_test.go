@@ -203,18 +203,3 @@ func TestCannotStart(t *testing.T) {
 		t.Error("an empty key is accepted")
 	}
 }
-
-func TestParseLimit(t *testing.T) {
-	for text, want := range map[string]Limit{
-		"0": {}, "1024": {1024, 1024}, "5:10": {5, 10}, "unlimited": {Unlimited, Unlimited}, "7:unlimited": {7, Unlimited},
-	} {
-		if got, err := ParseLimit(text); err != nil || got != want {
-			t.Errorf("%q: got %v, %v", text, got, err)
-		}
-	}
-	for _, text := range []string{"", "x", "-1", "10:5", "1:2:3", "unlimited:5", "1:"} {
-		if got, err := ParseLimit(text); err == nil {
-			t.Errorf("%q: got %v, want an error", text, got)
-		}
-	}
-}

@@ -1,11 +1,10 @@
 package runner
 
 import (
-	"io"
-	"os"
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/model/claim"
 )
 
@@ -19,7 +18,7 @@ const maxWriterWait = 30 * time.Second
 func (r *Runner) checkForStartingWriter(p *proc, volumes []claim.Volume, waited time.Duration) *claim.Obstacle {
 	var empty []claim.Volume
 	for _, v := range volumes {
-		if v.Shared && v.ReadOnly && waited < maxWriterWait && isEmptyFolder(v.Path) {
+		if v.Shared && v.ReadOnly && waited < maxWriterWait && linux.IsEmptyFolder(v.Path) {
 			empty = append(empty, v)
 		}
 	}
@@ -43,14 +42,4 @@ func (p *proc) isAboutToPrepare(path string) bool {
 		return false
 	}
 	return slices.ContainsFunc(p.folders.wanted.Volumes, func(v claim.Volume) bool { return v.Path == path && !v.ReadOnly })
-}
-
-func isEmptyFolder(path string) bool {
-	dir, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer dir.Close()
-	_, err = dir.Readdirnames(1)
-	return err == io.EOF
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/supervisor/health"
 )
@@ -32,13 +33,13 @@ var (
 	// launchers are programs that run their argument as another process.
 	launchers = []string{"bwrap", "cargo", "dumb-init", "firejail", "flock", "go", "make", "npm", "npx", "pnpm", "runuser", "su", "sudo", "timeout", "tini", "uv", "yarn"}
 
-	commentLine = lazyRegexp(`(?m)^\s*#.*`)
+	commentLine = lazyregexp.New(`(?m)^\s*#.*`)
 	// execCommand matches a shell's exec, which replaces the shell with another program.
-	execCommand = lazyRegexp(`(?m)(^|[;&|]|\b(then|else))\s*exec\s+[^\s\d<>].*`)
+	execCommand = lazyregexp.New(`(?m)(^|[;&|]|\b(then|else))\s*exec\s+[^\s\d<>].*`)
 	// backgroundJob matches an & that is not part of && or of a redirection.
-	backgroundJob = lazyRegexp(`[^&<>|]&([^&>]|$)`)
+	backgroundJob = lazyregexp.New(`[^&<>|]&([^&>]|$)`)
 	// startsProcess matches the usual ways to start a process in other languages.
-	startsProcess = lazyRegexp(`\b(subprocess|multiprocessing|child_process|fork|popen)\b|(\bsystem|spawn\w*)\(`)
+	startsProcess = lazyregexp.New(`\b(subprocess|multiprocessing|child_process|fork|popen)\b|(\bsystem|spawn\w*)\(`)
 )
 
 // looksLikeWrapper reports whether a command seems to leave its heartbeats to another process.

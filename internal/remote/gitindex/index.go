@@ -10,11 +10,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/paths"
 )
 
@@ -199,7 +198,7 @@ func ResolveLinks(name string) string {
 	return filepath.Join(ResolveLinks(filepath.Dir(name)), filepath.Base(name))
 }
 
-var databaseName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?i)\.(db|sqlite\d?|rdb|aof|duckdb)$`) })
+var databaseName = lazyregexp.New(`(?i)\.(db|sqlite\d?|rdb|aof|duckdb)$`)
 
 // IsDatabaseName reports whether a file is named like a database.
 func IsDatabaseName(name string) bool { return databaseName().MatchString(name) }

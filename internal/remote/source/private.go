@@ -6,12 +6,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"unicode"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/storage/folder"
 )
 
@@ -158,7 +157,7 @@ func (r *ignoreRules) asksFor(entry string, mayBeDir bool) bool {
 }
 
 // specialInPattern matches what gitignore(5) does not take literally.
-var specialInPattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[\\*?\[]| $`) })
+var specialInPattern = lazyregexp.New(`[\\*?\[]| $`)
 
 // escapePattern returns a pattern for a path. What cannot be printed becomes wildcards.
 func escapePattern(name string) string {

@@ -6,12 +6,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/storage/folder"
 )
 
@@ -45,9 +44,7 @@ var (
 
 // privateKeyPattern matches the start of a private key in PEM, also inside a JSON string. It needs some of the key's
 // data, so that it does not match a program that merely mentions the header.
-var privateKeyPattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----(\s|\\r|\\n)+([A-Za-z0-9+/]{40}|Proc-Type:|Version:|Comment:)`)
-})
+var privateKeyPattern = lazyregexp.New(`-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----(\s|\\r|\\n)+([A-Za-z0-9+/]{40}|Proc-Type:|Version:|Comment:)`)
 
 // judgeFile says whether the name or the content of a file looks secret.
 func (s *Source) judgeFile(e *folder.Entry) secrecy {

@@ -137,10 +137,10 @@ func (d *Deploy) checkEnvFiles(ctx context.Context, t *treeFile) error {
 	if err != nil {
 		return err
 	}
-	next.KeepEnvFormats(running)
+	envfile.KeepFormats(&next, running)
 	var errs []error
 	for _, f := range unclear {
-		if slices.Contains(next.ListWithoutEnvFormat(), f.child) {
+		if slices.Contains(envfile.ListWithoutFormat(&next), f.child) {
 			errs = append(errs, fmt.Errorf("%s: %w", t.Path, f.err))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/internal/remote/gitindex"
 	"github.com/selfware/selfware/internal/remote/source"
 	"github.com/selfware/selfware/internal/storage/fileapi"
@@ -87,7 +88,7 @@ type runningContent struct {
 func findRunningContent(running tree.Spec, childPath string, v tree.Volume) (found runningContent) {
 	running.EachProgram(func(otherPath string, p *tree.Program) {
 		for _, other := range p.Volumes {
-			switch content := p.DescribeUse(other).Content; {
+			switch content := volumeuse.Describe(p, other).Content; {
 			case other.Name != v.Name || p.Container == nil || content == "":
 			case other.Subfolder != v.Subfolder:
 				found.isPartOfOther = found.isPartOfOther || other.Subfolder == "" || paths.IsWithin(v.Subfolder, other.Subfolder)

@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/folder"
@@ -108,7 +109,7 @@ func (w *volumeWriter) lookUpUser(ctx context.Context) error {
 func listWriters(s tree.Spec, volume string) (writers []*volumeWriter) {
 	programs := make(map[string]*tree.Program)
 	s.EachProgram(func(path string, p *tree.Program) { programs[path] = p })
-	for _, w := range s.ListVolumeWriters([]tree.Volume{{Name: volume, Shared: true}}) {
+	for _, w := range volumeuse.ListWriters(&s, []tree.Volume{{Name: volume, Shared: true}}) {
 		writers = append(writers, &volumeWriter{VolumeWriter: w, program: programs[w.Path]})
 	}
 	return writers
@@ -118,7 +119,7 @@ func listWriters(s tree.Spec, volume string) (writers []*volumeWriter) {
 func (w *volumeWriter) findPredecessor(running []*volumeWriter) (found *volumeWriter) {
 	for _, old := range running {
 		isSameChild := old.Path == w.Path || found == nil && path.Base(old.Path) == path.Base(w.Path)
-		if isSameChild && tree.SubfoldersOverlap(old.Volume.Subfolder, w.Volume.Subfolder) {
+		if isSameChild && volumeuse.SubfoldersOverlap(old.Volume.Subfolder, w.Volume.Subfolder) {
 			found = old
 		}
 	}
@@ -169,7 +170,7 @@ func (d *Deploy) completeUserChange(ctx context.Context, t *treeFile, c *userCha
 		return false, nil
 	}
 	for _, w := range next {
-		if !tree.SubfoldersOverlap(w.Volume.Subfolder, c.now.Volume.Subfolder) {
+		if !volumeuse.SubfoldersOverlap(w.Volume.Subfolder, c.now.Volume.Subfolder) {
 			continue
 		}
 		c.writers = append(c.writers, w)
@@ -227,7 +228,7 @@ func (c userChange) listOtherWriters() (ids []string) {
 
 // isFollowed reports whether the node will give the folder to the new user, because all writers have that user.
 func (c userChange) isFollowed() bool {
-	if c.owner == nil || len(c.listOtherWriters()) > 0 || len(c.writers) > tree.MaxVolumeWriters {
+	if c.owner == nil || len(c.listOtherWriters()) > 0 || len(c.writers) > volumeuse.MaxWriters {
 		return false
 	}
 	// The node finds the files of the previous user only if that owns the folder, or if it has recorded the writers.

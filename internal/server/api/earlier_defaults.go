@@ -35,7 +35,7 @@ func (s *Server) checkUnmarkedFile(in Written, text string, next *tree.Spec) err
 	}
 	const advice = "apply it with the command of version 0.9 or later"
 	// Every command names its user. That of version 0.8 rewrites such a file, without the keys that were its defaults.
-	if in.By != "api" && shipsFolders(next) {
+	if in.By != "api" && needsStore(next) {
 		return newProblem(http.StatusConflict, apitype.CodeRefused, "an older command may have left keys out of the file of "+next.Name+"; "+advice)
 	}
 	var harmful risk.List
@@ -49,9 +49,4 @@ func (s *Server) checkUnmarkedFile(in Written, text string, next *tree.Spec) err
 			fmt.Sprintf("%s has the defaults of an earlier version, and with this file %v. If you mean the change, %s, and give it --yes", next.Name, harmful[0], advice))
 	}
 	return nil
-}
-
-func shipsFolders(s *tree.Spec) (ships bool) {
-	s.EachProgram(func(_ string, p *tree.Program) { ships = ships || len(p.Files) > 0 || p.Container != nil })
-	return ships
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/model/envfile"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -15,8 +16,8 @@ import (
 // settleEnvFormats lets the workers of next keep their formats. Until an upgrade is finished, the cluster cannot store that a
 // format is not known. A new worker then gets the format plain, which cuts no value, and the result says so.
 func (s *Server) settleEnvFormats(running, next *tree.Spec) (notes []applynote.Note) {
-	next.KeepEnvFormats(running)
-	paths := next.ListWithoutEnvFormat()
+	envfile.KeepFormats(next, running)
+	paths := envfile.ListWithoutFormat(next)
 	if len(paths) == 0 || s.canStoreEitherEnvFormat() {
 		return nil
 	}
@@ -33,7 +34,7 @@ func (s *Server) canStoreEitherEnvFormat() (can bool) {
 
 // settleEnvFormatsToApply is settleEnvFormats on the leader.
 func (s *Server) settleEnvFormatsToApply(ctx context.Context, next *tree.Spec) ([]applynote.Note, error) {
-	if len(next.ListWithoutEnvFormat()) == 0 {
+	if len(envfile.ListWithoutFormat(next)) == 0 {
 		return nil, nil
 	}
 	if err := s.cfg.Cluster.Verify(ctx); err != nil { // a new leader may not have applied the latest revision yet

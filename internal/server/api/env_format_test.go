@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/model/envfile"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/spec"
 )
@@ -30,7 +31,7 @@ func TestDeployedChildKeepsItsEnvFormat(t *testing.T) {
 		must(cl.Apply(t.Context(), "shop", renamedAndNew, ""))(t)
 		text := must(cl.Spec(t.Context(), "shop"))(t)
 		stored := must(spec.Parse("", []byte(text)))(t)
-		if got := strings.Join(stored.ListWithoutEnvFormat(), " "); got != "shop/new" || !strings.Contains(text, "env_format: "+format) {
+		if got := strings.Join(envfile.ListWithoutFormat(stored), " "); got != "shop/new" || !strings.Contains(text, "env_format: "+format) {
 			t.Errorf("%s: the stored file is\n%s", format, text)
 		}
 		if plan := must(cl.Plan(t.Context(), text))(t); len(plan.Changes) > 0 {

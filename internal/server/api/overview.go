@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/agent/childreport"
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/process/runner/logs"
@@ -448,9 +448,7 @@ func redactOutput(sentence string) (redacted string) {
 
 // quotedOutput matches the part of a JSON-encoded reason that quotes the output of a hook or of a failed
 // update. A truncated reason has no closing quote.
-var quotedOutput = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(textutil.OutputQuote + `\\"(\\\\(\\.)?|\\[^"\\]|[^"\\])*(\\")?`)
-})
+var quotedOutput = lazyregexp.New(textutil.OutputQuote + `\\"(\\\\(\\.)?|\\[^"\\]|[^"\\])*(\\")?`)
 
 // outputRedactor removes quoted program output from an answer, for callers who may not read logs. Each
 // Write must contain whole JSON values.

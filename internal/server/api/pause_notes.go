@@ -124,14 +124,7 @@ const sharingAdvice = "if two processes may use its volumes at once (a database 
 
 // adviseAgainstPause says how to keep the worker c available during an update. The advice is empty if c stays available.
 func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tree.Port, policy *tree.UpdatePolicy, exclusive bool) pauseAdvice {
-	size, isScaled := f.sizes[path]
-	switch {
-	case isScaled:
-	case c.Pool != nil:
-		size = c.Pool.Size
-	default:
-		size = max(1, c.Replicas)
-	}
+	size := countInstances(c, path, f.sizes)
 	if c.Many() {
 		policy = cmp.Or(c.Update, policy)
 	}
@@ -155,4 +148,15 @@ func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tr
 		return pauseAdvice{text: "to avoid that, give it `replicas: 1` if two of its processes may run at once", addsReplicas: true}
 	}
 	return pauseAdvice{text: "to avoid that, give it `replicas: 1` and `update: {order: start_first}` if two of its processes may run at once", addsReplicas: true}
+}
+
+// countInstances returns how many instances the child at path has. sizes has the sizes that operators have set, by path.
+func countInstances(c *tree.ChildSpec, path string, sizes map[string]int) int {
+	if size, isScaled := sizes[path]; isScaled {
+		return size
+	}
+	if c.Pool != nil {
+		return c.Pool.Size
+	}
+	return max(1, c.Replicas)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/model/audit"
 	"github.com/selfware/selfware/tree"
 )
@@ -41,7 +42,7 @@ func (p *stateReader) listReloadable(under string) (list []apitype.Reloadable, e
 	}
 	shape := t.Shape()
 	shape.EachProgram(func(path string, program *tree.Program) {
-		if program.Reload != nil && (path == under || strings.HasPrefix(path, under+"/")) {
+		if program.Reload != nil && paths.IsWithin(path, under) {
 			_, st, _ := p.findChild(path)
 			list = append(list, apitype.Reloadable{Path: path, Runs: st.PID != 0 && st.Phase != tree.PhaseStopping})
 		}

@@ -8,23 +8,11 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/view"
 )
-
-// SavedSecrets returns the secrets in a saved state, decrypted with the recovery code of its cluster.
-func SavedSecrets(state []byte, code string) (map[string][]byte, error) {
-	return cluster.OpenSaved(state, code)
-}
-
-// SavedNotifyURL returns the URL to which the saved cluster posted its problems, decrypted with its
-// recovery code. It returns "" if there was none.
-func SavedNotifyURL(state []byte, code string) (string, error) {
-	return cluster.OpenSavedNotifyURL(state, code)
-}
 
 type snapshotInput struct {
 	By      string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`

@@ -331,14 +331,7 @@ func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
 			continue
 		}
 		w.backupWarnings = append(w.backupWarnings, warnOfLargeMirror(at, c)...)
-		size, isScaled := w.sizes[at]
-		switch {
-		case isScaled:
-		case c.Pool != nil:
-			size = c.Pool.Size
-		default:
-			size = max(1, c.Replicas)
-		}
+		size := countInstances(c, at, w.sizes)
 		// The address of an each_node child leads only to the instance on the client's node.
 		sharesAddress := !c.EachNode && slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return !p.Each })
 		if sharesAddress && slices.ContainsFunc(c.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/decide/profiles"
@@ -77,7 +78,7 @@ func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.St
 			e.explainChildren(path, own, c.Supervisor.Strategy, c.Children)
 			continue
 		}
-		if path != e.under && !strings.HasPrefix(path, e.under+"/") {
+		if !paths.IsWithin(path, e.under) {
 			continue
 		}
 		needsLease := own != "" || c.Program.Mirror > 0

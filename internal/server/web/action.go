@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/model/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -67,7 +68,7 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	switch only := who.Rights.Tree; {
 	case !slices.Contains(action.Names(), operation) || q.Target == "":
 		no.Status, no.Text = http.StatusNotFound, "An action needs a target, and must be one of "+strings.Join(action.Names(), ", ")
-	case only != "" && (q.OnNode() || !isAtOrBelow(only, q.Target)):
+	case only != "" && (q.OnNode() || !paths.Selects(only, q.Target)):
 		no.Text = "Your rights are for the tree " + only
 	}
 	if no.Text != "" {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/status/eventcode"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -40,7 +41,7 @@ type eventFilter struct{ path, node string }
 
 func (f eventFilter) matches(r *fsm.Record) bool {
 	if d := r.Decision; d != nil {
-		return (f.path == "" || isAtOrBelow(f.path, d.Path)) && (f.node == "" || d.Node == f.node)
+		return paths.Selects(f.path, d.Path) && (f.node == "" || d.Node == f.node)
 	}
 	return (f.node == "" || r.Node == f.node) && (f.path == "" || eventcode.TreeOf(r) == f.path)
 }

@@ -172,10 +172,5 @@ func withFullStop(text string) string {
 	return text + "."
 }
 
-// isAtOrBelow reports whether path is top or below it. Every path is below "".
-func isAtOrBelow(top, path string) bool {
-	return top == "" || strings.HasPrefix(path, top) && (len(path) == len(top) || path[len(top)] == '/')
-}
-
 // parentOf returns the supervisor of a path; empty for a tree.
 func parentOf(path string) string { return path[:max(0, strings.LastIndexByte(path, '/'))] }

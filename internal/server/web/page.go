@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/colors"
+	"github.com/selfware/selfware/internal/base/lazyregexp"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/tree"
@@ -58,7 +58,7 @@ func (f *frame) buildPage(ctx context.Context, m Moment) *rendering {
 		p.usage = f.source.Usage(ctx, name != "")
 	}
 	p.markProblems(func(path string) string {
-		if kind == "" || kind == "n" || name != "" && isAtOrBelow(name, path) {
+		if kind == "" || kind == "n" || name != "" && paths.Selects(name, path) {
 			return path
 		}
 		return tree.TreeName(path)
@@ -186,9 +186,7 @@ func (p *page) offerAction(h *head, label, operation, target string) {
 }
 
 // quotedOutput matches where a reason quotes what a program wrote, also if the quote was cut short.
-var quotedOutput = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(textutil.OutputQuote + `"(\\.?|[^"\\])*"?`)
-})
+var quotedOutput = lazyregexp.New(textutil.OutputQuote + `"(\\.?|[^"\\])*"?`)
 
 // sentenceForViewer replaces the node ids in a sentence with names, and removes program output that the
 // viewer may not see. Other output loses its colors.
@@ -200,7 +198,7 @@ func (p *page) sentenceForViewer(s string) string {
 	return p.names.Text(strings.TrimSuffix(s, " (pid 0)")) // a simulated child has none
 }
 
-func (p *page) mayShow(path string) bool { return isAtOrBelow(p.rights.Tree, path) }
+func (p *page) mayShow(path string) bool { return paths.Selects(p.rights.Tree, path) }
 
 func (p *page) treeNames() []string {
 	return slices.DeleteFunc(p.v.TreeNames(), func(name string) bool { return !p.mayShow(name) })

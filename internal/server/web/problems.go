@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/internal/answers/lostnode"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/colors"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -63,12 +64,12 @@ func (p *page) markProblems(shownAs func(path string) string) {
 
 // affectsPath reports whether a problem concerns a path, or anything below it.
 func affectsPath(q *view.Problem, top string) bool {
-	below := func(path string) bool { return isAtOrBelow(top, path) }
+	below := func(path string) bool { return paths.Selects(top, path) }
 	if below(q.Path) || below(q.Culprit) || slices.ContainsFunc(q.Affects, below) {
 		return true
 	}
 	namesOnlyPath := q.Path != "" && q.Culprit == "" && len(q.Affects) == 0
-	return namesOnlyPath && isAtOrBelow(q.Path, top)
+	return namesOnlyPath && paths.Selects(q.Path, top)
 }
 
 // mergedKinds are the problems that usually hit many nodes for one reason. The home page shows one card for each kind.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/sitestatus"
@@ -40,7 +41,7 @@ type siteRow struct {
 // the charts of these URLs. It adds nothing if there are none.
 func (p *page) addSitesBlock(t *core.Tree, path string, limit int) {
 	all := slices.DeleteFunc(sitestatus.List(p.v, p.rights.Tree, nil), func(st sitestatus.Status) bool {
-		return st.RedirectTo != "" || !isAtOrBelow(path, st.Child())
+		return st.RedirectTo != "" || !paths.Selects(path, st.Child())
 	})
 	if len(all) == 0 {
 		return

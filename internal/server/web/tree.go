@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -313,12 +314,12 @@ func (p *page) addServiceBlocks(t *core.Tree, c core.Outline) {
 	var addresses []tree.Address
 	for _, a := range t.Addresses() {
 		_, exists := t.Find(a.Path) // a pool has addresses for more instances than it has now
-		if exists && (isAtOrBelow(c.Path, a.Path) || a.Serves(c.Path)) {
+		if exists && (paths.Selects(c.Path, a.Path) || a.Serves(c.Path)) {
 			addresses = append(addresses, a)
 		}
 	}
 	p.addPortsBlock(addresses, p.v.Nodes())
-	jobs := slices.DeleteFunc(slices.Collect(t.Jobs()), func(j core.Job) bool { return !isAtOrBelow(c.Path, j.Path()) })
+	jobs := slices.DeleteFunc(slices.Collect(t.Jobs()), func(j core.Job) bool { return !paths.Selects(c.Path, j.Path()) })
 	addTable(p, "jobs", jobs, p.describeJob)
 	p.addVolumesBlock(c.Path)
 }

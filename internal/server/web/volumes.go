@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/server/pagesource"
@@ -30,7 +31,7 @@ type volumeRow struct {
 
 // addVolumesBlock lists the volumes of the workers at or below a path. A tree also gets its unused volumes.
 func (p *page) addVolumesBlock(path string) {
-	isBelowPath := func(user string) bool { return isAtOrBelow(path, user) }
+	isBelowPath := func(user string) bool { return paths.Selects(path, user) }
 	var volumes []volumestatus.Status
 	for _, v := range volumestatus.Describe(p.v) {
 		if v.Exists() && (tree.TreeName(v.Name) == path || slices.ContainsFunc(v.Users, isBelowPath)) {

@@ -8,20 +8,16 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
+	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/tree"
 )
 
 var (
-	addressInUse = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?i)(address|connection|port \d+)( is| was)?( already)? in use|EADDRINUSE|AddrInUse`)
-	})
+	addressInUse = lazyregexp.New(`(?i)(address|connection|port \d+)( is| was)?( already)? in use|EADDRINUSE|AddrInUse`)
 	// namedPort matches the port in 0.0.0.0:80, [::]:80, port 80 and ('127.0.0.1', 80), but not in 12:30 or main.go:80.
-	namedPort = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?i)(?:(?:\d\.\d+\.\d+\.\d+|localhost|[\]:* "']):|\bport[ =:]+|', )(\d{1,5})\b`)
-	})
-	number = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\b\d{1,5}\b`) })
+	namedPort = lazyregexp.New(`(?i)(?:(?:\d\.\d+\.\d+\.\d+|localhost|[\]:* "']):|\bport[ =:]+|', )(\d{1,5})\b`)
+	number    = lazyregexp.New(`\b\d{1,5}\b`)
 )
 
 // IsAddressInUse reports whether a line of a program's output says that the program could not listen on a port.

@@ -3,7 +3,6 @@ package volume
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -37,7 +36,7 @@ func PrepareForContainer(path string, u Use) error {
 		return err
 	}
 	mayHaveRun := r.mayHaveRunUnrecorded(path)
-	if !top.isInContainer() && isEmptyFolder(path) && (u.Content != nil || r.TopMode == nil) {
+	if !top.isInContainer() && linux.IsEmptyFolder(path) && (u.Content != nil || r.TopMode == nil) {
 		if err := initializeVolume(path, u); err != nil {
 			return err
 		}
@@ -84,16 +83,6 @@ func idInContainer(id uint32) uint32 {
 	return layout.FirstID
 }
 
-func isEmptyFolder(path string) bool {
-	dir, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer dir.Close()
-	_, err = dir.Readdirnames(1)
-	return errors.Is(err, io.EOF)
-}
-
 // fillEmptyVolume replaces the empty folder at path by a copy of u.Content. An interruption leaves the folder empty.
 func fillEmptyVolume(path string, u Use) error {
 	filling := filepath.Join(filepath.Dir(path), fillingFolder)
@@ -108,7 +97,7 @@ func fillEmptyVolume(path string, u Use) error {
 	if err := copyWithOwners(u, filling); err != nil {
 		return err
 	}
-	if !isEmptyFolder(filling) {
+	if !linux.IsEmptyFolder(filling) {
 		if err := writes.SyncFileSystem(); err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -41,7 +42,7 @@ func TestPrepareForContainer(t *testing.T) {
 	expectOwner(empty, app)
 	expectOwner(empty+"/seed", app)
 	check(os.Remove(empty+"/seed"), PrepareForContainer(empty, Use{UID: root, GID: root, Content: content}))
-	if !isEmptyFolder(empty) {
+	if !linux.IsEmptyFolder(empty) {
 		t.Error("a volume that its program has emptied was filled again")
 	}
 

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/linux"
+	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -107,7 +108,7 @@ func looksNew(data string) (bool, error) {
 		return false, err
 	}
 	top, err := readOwner(data)
-	return err == nil && owners.isEmpty() && !top.isInContainer() && isEmptyFolder(data), err
+	return err == nil && owners.isEmpty() && !top.isInContainer() && linux.IsEmptyFolder(data), err
 }
 
 // listUsesWithContent returns u.AllUses, and the use of u itself, which may be from an earlier revision.
@@ -123,7 +124,7 @@ func (u Use) listUsesWithContent() []tree.VolumeUse {
 func (r *contentRecord) removeWaiting(u Use) (found, isChanged bool) {
 	count, isChanged := len(r.Waiting), !slices.Contains(r.Waiting, u.Own)
 	r.Waiting = slices.DeleteFunc(r.Waiting, func(w tree.VolumeUse) bool {
-		isReplaced := w.Content == tree.UnknownContent || !slices.Contains(u.AllUses, w)
+		isReplaced := w.Content == volumeuse.UnknownContent || !slices.Contains(u.AllUses, w)
 		hasSamePlace := w.Subfolder == u.Own.Subfolder && w.ReadOnly == u.Own.ReadOnly
 		return w == u.Own || u.Own.Content != "" && hasSamePlace && isReplaced
 	})

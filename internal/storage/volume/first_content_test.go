@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/firstcontent"
 	"github.com/selfware/selfware/internal/test/need"
@@ -160,7 +161,7 @@ func TestFirstContentEntersOnce(t *testing.T) {
 		startAndExpect(t, data, inOneTree(u)[0], "")
 		u.FirstContent = later
 		startAndExpect(t, data, inOneTree(u)[0], "")
-		if err := FillFromFiles(data, inOneTree(u)[0]); err != nil || !isEmptyFolder(data) {
+		if err := FillFromFiles(data, inOneTree(u)[0]); err != nil || !linux.IsEmptyFolder(data) {
 			t.Errorf("the volume has %q: %v", listFiles(t, data), err)
 		}
 	}
@@ -295,7 +296,7 @@ func TestFirstContentWinsOverTheImage(t *testing.T) {
 		prepareAndExpect(t, data, uses[0], "index=git built=image css/a=git")
 		expectWritableByApp(t, data, "index css css/a")
 	}
-	if !isEmptyFolder(outside) {
+	if !linux.IsEmptyFolder(outside) {
 		t.Error("the copy has followed a link of the image")
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/model/plan"
@@ -234,7 +235,7 @@ func (m *Manager) strandIncoming(p *indexedPlan, c diskCopy, s stamp) error {
 			return err
 		}
 	}
-	if !c.mayHaveData() || isEmptyFolder(filepath.Join(c.dir, dataFolder)) {
+	if !c.mayHaveData() || linux.IsEmptyFolder(filepath.Join(c.dir, dataFolder)) {
 		return m.discardCopy(c.dir)
 	}
 	return m.retireCopy(c, strandedSuffix)

@@ -38,7 +38,7 @@ func (r ownerRecord) isEmpty() bool {
 
 // mayHaveRunUnrecorded reports whether a child of an unknown user may have written the data in this folder.
 func (r ownerRecord) mayHaveRunUnrecorded(data string) bool {
-	return r.isEmpty() && !isEmptyFolder(data)
+	return r.isEmpty() && !linux.IsEmptyFolder(data)
 }
 
 func recordPath(data string) string { return filepath.Join(filepath.Dir(data), recordFile) }

@@ -59,7 +59,7 @@ func openTargetCopy(ctx context.Context, root string, inBackground func(work fun
 	if err != nil {
 		return nil, err
 	}
-	if !isEmptyFolder(root) {
+	if !linux.IsEmptyFolder(root) {
 		writes.ForgetFailures() // the scan finds out what an earlier process has really saved
 	}
 	have, err := (&scanner{inBackground: inBackground, fromDisk: true}).scan(ctx, root)

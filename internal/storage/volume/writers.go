@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/internal/model/volumeuse"
 )
 
 // This file decides who owns a folder of a shared volume after its first use. A start knows all writers of the current
@@ -86,7 +86,7 @@ func newWriterStart(u Use) (s writerStart, isCurrent bool) {
 	}
 	for _, w := range u.Writers.List {
 		switch {
-		case !tree.SubfoldersOverlap(w.Subfolder, u.Subfolder):
+		case !volumeuse.SubfoldersOverlap(w.Subfolder, u.Subfolder):
 		case w.IDs == nil:
 			s.isComplete, s.awaitsClaim = false, s.awaitsClaim || !w.IsJob
 		default:

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/agent"
 	"github.com/selfware/selfware/internal/agent/table"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/process/functions"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -24,7 +25,7 @@ func (p *process) table(ctx context.Context) (agent.Processes, func() map[string
 	if s.opt.function == nil {
 		return p.procs, nil
 	}
-	funcs := new(function.Registry)
+	funcs := new(functions.Registry)
 	if s.opt.lacks == nil || !s.opt.lacks(p.m.name) {
 		err := funcs.Register("f", func(ctx context.Context, life function.Life) error { return s.opt.function(p, ctx, life) })
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/reach"
 )
@@ -139,7 +140,7 @@ func (m *machine) recover() {
 	if err != nil {
 		m.s.t.Fatal(err)
 	}
-	if err := cluster.Recover(store, m.id, m.ip+":7401"); err != nil {
+	if err := cluster.Recover(store, m.id, m.ip+":7401", gossip.LAN); err != nil {
 		m.s.t.Fatal(err)
 	}
 	if err := store.Close(); err != nil {

@@ -326,7 +326,7 @@ func TestRecoverAfterLostQuorum(t *testing.T) {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		if err := cluster.Recover(store, m.id, m.ip+":7401"); err != nil {
+		if err := cluster.Recover(store, m.id, m.ip+":7401", gossip.LAN); err != nil {
 			s.t.Fatal(err)
 		}
 		if err := store.Close(); err != nil {

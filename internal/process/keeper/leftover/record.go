@@ -345,24 +345,6 @@ func Signal(pid int, start uint64, sig unix.Signal) error {
 	return unix.PidfdSendSignal(fd, sig, nil, 0)
 }
 
-// KillGroup kills the process group whose leader has this pid and start time, and never another. It
-// returns false if there is no such process. Before Linux 6.9 it kills only the leader.
-func KillGroup(pid int, start uint64) bool {
-	fd, err := unix.PidfdOpen(pid, 0)
-	if err != nil {
-		return false
-	}
-	defer unix.Close(fd)
-	if stat, err := ReadStat(pid); err != nil || stat.Start != start || stat.State == 'Z' {
-		return false
-	}
-	const group = 1 << 2 // PIDFD_SIGNAL_PROCESS_GROUP
-	if unix.PidfdSendSignal(fd, unix.SIGKILL, nil, group) != nil {
-		unix.PidfdSendSignal(fd, unix.SIGKILL, nil, 0)
-	}
-	return true
-}
-
 // Sweep kills the processes that a keeper has left behind. dir is its run folder.
 func Sweep(dir string, log *slog.Logger) error {
 	r, err := Open(dir, "", log)

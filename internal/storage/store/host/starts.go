@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/tree"
@@ -62,7 +63,7 @@ func (h *Host) FoldersOf(treeName, instance string, p *tree.Program) *claim.Fold
 		name := v.FullName(treeName, instance)
 		used := claim.Volume{Name: name, Path: volume.Path(h.cfg.Dir, name), Generation: v.Generation, Opened: v.Opened, Mark: v.Mark}
 		used.Shared, used.ReadOnly, used.Subfolder = v.Shared, v.ReadOnly, v.Subfolder
-		used.Use = p.DescribeUse(v)
+		used.Use = volumeuse.Describe(p, v)
 		switch {
 		case p.Container != nil:
 			used.FirstContent = h.findFirstContent(treeName, p.Container, v.Path)

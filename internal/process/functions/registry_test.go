@@ -1,14 +1,15 @@
-package function
+package functions
 
 import (
 	"context"
 	"fmt"
 	"testing"
 
+	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/tree"
 )
 
-func nothing(context.Context, Life) error { return nil }
+func nothing(context.Context, function.Life) error { return nil }
 
 // TestRegistryRefuses: names are unique and can be written in a tree file.
 func TestRegistryRefuses(t *testing.T) {
@@ -16,7 +17,7 @@ func TestRegistryRefuses(t *testing.T) {
 	if err := r.Register("a", nothing); err != nil {
 		t.Fatal(err)
 	}
-	for name, f := range map[string]Func{"a": nothing, "": nothing, "a b": nothing, "b": nil} {
+	for name, f := range map[string]function.Func{"a": nothing, "": nothing, "a b": nothing, "b": nil} {
 		if err := r.Register(name, f); err == nil {
 			t.Errorf("%q was taken", name)
 		}
@@ -30,7 +31,7 @@ func TestRegistryRefuses(t *testing.T) {
 // TestLimitOfFunctions: each is a label of the node, so there is a limit.
 func TestLimitOfFunctions(t *testing.T) {
 	var r Registry
-	for i := range MaxFuncs {
+	for i := range maxFuncs {
 		if err := r.Register(fmt.Sprint("f", i), nothing); err != nil {
 			t.Fatal(err)
 		}

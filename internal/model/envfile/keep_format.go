@@ -1,23 +1,25 @@
-package tree
+package envfile
 
 import (
 	"maps"
 	"slices"
+
+	"github.com/selfware/selfware/tree"
 )
 
-// KeepEnvFormats gives each worker without env_format the format that it has in the running revision, which may be nil. So
+// KeepFormats gives each worker of s without env_format the format that it has in the running revision, which may be nil. So
 // a file without that key neither restarts the worker nor changes its variables. A worker with a new path is compared with a
 // removed worker that has the same env files.
-func (s *Spec) KeepEnvFormats(running *Spec) {
+func KeepFormats(s, running *tree.Spec) {
 	if running == nil {
 		return
 	}
-	before := make(map[string]*Program)
-	running.EachProgram(func(path string, p *Program) { before[path] = p })
+	before := make(map[string]*tree.Program)
+	running.EachProgram(func(path string, p *tree.Program) { before[path] = p })
 	removed := maps.Clone(before)
-	s.EachProgram(func(path string, _ *Program) { delete(removed, path) })
+	s.EachProgram(func(path string, _ *tree.Program) { delete(removed, path) })
 	removedPaths := slices.Sorted(maps.Keys(removed))
-	s.EachProgram(func(path string, p *Program) {
+	s.EachProgram(func(path string, p *tree.Program) {
 		if !p.EitherEnvFormat {
 			return
 		}
@@ -34,9 +36,9 @@ func (s *Spec) KeepEnvFormats(running *Spec) {
 	})
 }
 
-// ListWithoutEnvFormat returns the paths of the workers that have Program.EitherEnvFormat.
-func (s *Spec) ListWithoutEnvFormat() (paths []string) {
-	s.EachProgram(func(path string, p *Program) {
+// ListWithoutFormat returns the paths of the workers that have Program.EitherEnvFormat.
+func ListWithoutFormat(s *tree.Spec) (paths []string) {
+	s.EachProgram(func(path string, p *tree.Program) {
 		if p.EitherEnvFormat {
 			paths = append(paths, path)
 		}
