@@ -274,11 +274,12 @@ vulncheck:
 
 FOR_MACOS = CGO_ENABLED=0 GOOS=darwin
 
-# The packages of the client for macOS are vetted by their files, because their tests need Linux.
+# Vetting main compiles the whole client for macOS. Its packages that have other files on Linux are vetted again, by their
+# files, because their tests need Linux.
 .PHONY: lint-format
 lint: lint-format
 	$(GO) vet ./...
-	$(FOR_MACOS) $(GO) list -deps -f '{{if and .Module .Module.Main}}{{range .GoFiles}} {{$$.Dir}}/{{.}}{{end}}{{end}}' ./cmd/selfware-node | \
+	$(FOR_MACOS) $(GO) list -deps -f '{{if and .Module .Module.Main (or .IgnoredGoFiles (not .DepOnly))}}{{range .GoFiles}} {{$$.Dir}}/{{.}}{{end}}{{end}}' ./cmd/selfware-node | \
 		$(FOR_MACOS) xargs -L 1 $(GO) vet
 	@$(DOWNLOAD) $(STATICCHECK)
 	$(GO_OFFLINE) run $(STATICCHECK) ./...
