@@ -26,7 +26,7 @@ type revisions struct {
 // These limit the previous specs that are kept for one tree. Beyond them, the oldest spec is dropped.
 const (
 	MaxVersions     = 10
-	MaxVersionBytes = 4 << 20 // as JSON
+	maxVersionBytes = 4 << 20 // as JSON
 )
 
 // Version is a previous spec of a tree. Specs are numbered from 1.
@@ -162,12 +162,12 @@ func (rv *revisions) addVersion(v Version) {
 	}
 }
 
-// dropOldVersions drops the revisions beyond MaxVersions and MaxVersionBytes.
+// dropOldVersions drops the revisions beyond MaxVersions and maxVersionBytes.
 func (rv *revisions) dropOldVersions() {
 	total := 0
 	for i, v := range slices.Backward(rv.versions) {
 		total += v.Size
-		if total > MaxVersionBytes || len(rv.versions)-i > MaxVersions {
+		if total > maxVersionBytes || len(rv.versions)-i > MaxVersions {
 			rv.versions = slices.Clone(rv.versions[i+1:])
 			break
 		}

@@ -67,7 +67,7 @@ func TestVersionsInBytes(t *testing.T) {
 	if got := numbers(r.tree); !slices.Equal(got, []int{2, 3, 4}) {
 		t.Errorf("kept are %v", got)
 	}
-	half := MaxVersionBytes/2 - edited(t, 1, "x", "y").tree.Versions()[0].Size + 1
+	half := maxVersionBytes/2 - edited(t, 1, "x", "y").tree.Versions()[0].Size + 1
 	if r = edited(t, 1, strings.Repeat("x", half), strings.Repeat("y", half), "c"); len(r.tree.Versions()) != 2 {
 		t.Errorf("of two that have just 4 MiB, kept are %v", numbers(r.tree))
 	}
