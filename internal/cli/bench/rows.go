@@ -36,6 +36,7 @@ var rows = []row{
 	{"o", "time to reset the connections of an exclusive child whose node stops responding", (*lab).rowFreeze},
 	{"p", "load time and cost of the dashboard and top, with up to 10,000 children", (*lab).rowDashboard},
 	{"q", "starts, requests and failover with 100,000 children on 10 nodes", (*lab).rowChildren},
+	{"q2", "adding and removing names in a pool of 10,000, compared with empty commits and with 1,000 names", (*lab).rowNames},
 	{"r", "failover with 1,000 nodes, compared with 10 nodes", (*lab).rowNodes},
 	{"s", "time to scrape the metrics of 10,000 children", (*lab).rowScrape},
 	{"t", "memory for each child, with 20,000 processes on five nodes", (*lab).rowCrowd},
