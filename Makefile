@@ -33,7 +33,7 @@ PROFILE ?= lan
 DIR ?= /tmp/jepsen-lite/$(WORKLOAD)
 JEPSEN = bin/jepsen-lite
 # The workloads that "make soak" runs under every fault.
-MATRIX ?= exclusive,register,group
+MATRIX ?= exclusive,register,group,names
 
 # The number of seeded bugs to test, chosen by SEED. With 0, all are tested.
 N ?= 0

@@ -37,6 +37,9 @@
 // The workload "volume" has children with shipped files that count in their volumes, while an operator moves them, drains
 // nodes and deploys new files. It supports every nemesis except recover and those for ports.
 //
+// The workload "names" adds and removes the exclusive instances of a named pool, several in one request, and sometimes more
+// than the pool may have. After the last fault, its clients only list the names.
+//
 // The workload "outages" counts the stops of every kind of healthy child, and reset connections. It is meant for three
 // nodes, where partition-bridge is one broken link, and for freeze-*, disk-stall and partition-* with --hold.
 //

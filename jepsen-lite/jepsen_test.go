@@ -62,6 +62,12 @@ func TestVolumeRun(t *testing.T) {
 	gate(t, buildNode(t), "volume", "kill-node", "lan", "40s", 1, "--nodes", "3")
 }
 
+// TestNamesRun adds and removes names on three nodes, so that each fault hits a third of the instances.
+func TestNamesRun(t *testing.T) {
+	need.TestAll(t)
+	gate(t, buildNode(t), "names", "kill-node,kill-leader,partition-leader", "lan", "60s", 1, "--nodes", "3")
+}
+
 // TestHangRun hangs a child and kills a node, each for longer than the list of problems may take to show a silent child.
 func TestHangRun(t *testing.T) {
 	need.TestAll(t)

@@ -154,7 +154,7 @@ func (t *tester) startClusterAndTrees(whole context.Context) (err error) {
 	t.stopSampling = t.startSampling(whole)
 	t.run = history.Run{
 		Workload: t.work.Name, Backend: t.backend, Profile: t.profile, Seed: t.seed, Length: t.length,
-		Nemeses: t.requestedNemesisNames(), Checkers: t.checkerNames(), Children: t.work.Expect(),
+		Nemeses: t.requestedNemesisNames(), Checkers: t.checkerNames(), Children: t.work.Expect(), MaxNames: t.work.MaxNames(),
 	}
 	if t.work.Churn {
 		t.run.Nemeses = append(t.run.Nemeses, workload.Churn)

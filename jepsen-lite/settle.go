@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// waitForStableChildren waits until every child has had exactly one life for stableTime. If ctx ends
-// first, it returns what is missing.
+// waitForStableChildren waits until every child has had exactly one life for stableTime, and every removed name none.
+// If ctx ends first, it returns what is missing.
 func (t *tester) waitForStableChildren(ctx context.Context) (missing string) {
 	since, lives := time.Now(), -1
 	for {
@@ -69,7 +69,11 @@ func (t *tester) waitForAgents(ctx context.Context) (missing string) {
 func (t *tester) describeMissingChild() string {
 	running := t.witness.Running()
 	for _, c := range t.run.Children {
-		if n := running[c.Path]; n != 1 {
+		want := 1
+		if c.Named && !t.clients.IsListed(c.Path) {
+			want = 0
+		}
+		if n := running[c.Path]; n != want {
 			return fmt.Sprintf("%s has %d lives", c.Path, n)
 		}
 	}

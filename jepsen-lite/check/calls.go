@@ -37,10 +37,15 @@ func (in *Input) pairCalls() []call {
 func isMutation(k history.Kind) bool {
 	switch k {
 	case history.Write, history.Delete, history.Swap, history.Add, history.Start, history.Stop, history.Pause, history.Resume,
-		history.Reset:
+		history.Reset, history.AddNames, history.RemoveNames:
 		return true
 	}
 	return false
+}
+
+// isMissingFromLog reports whether the log proves that a call with an unknown outcome had no effect.
+func (in *Input) isMissingFromLog(c call, written map[string][]history.Command) bool {
+	return in.Log.Complete && len(written[c.ID]) == 0 && !in.wasLostInRecovery(c, written)
 }
 
 // appliedCommandsByOp returns the commands in the log that were not refused, by the ID of the operation

@@ -43,8 +43,8 @@ func (in *Input) hasRecoveryBetween(from, to history.Time) bool {
 	return slices.ContainsFunc(in.forcedRecoveries(), func(r history.Effect) bool { return from < r.To && r.To <= to })
 }
 
-// registerValueAt returns the value of a register after the log entry at index.
-func (in *Input) registerValueAt(key string, index uint64) (value string) {
+// callsAppliedUntil returns the calls that the log entries up to index have carried out, in log order.
+func (in *Input) callsAppliedUntil(index uint64) (applied []call) {
 	asked := make(map[string]call)
 	for _, c := range in.pairCalls() {
 		asked[c.ID] = c
@@ -52,14 +52,23 @@ func (in *Input) registerValueAt(key string, index uint64) (value string) {
 	done := make(map[string]bool) // a repeat changes nothing
 	for _, cmd := range in.Log.Commands {
 		c, ok := asked[cmd.By]
-		if !ok || c.Key != key || cmd.Error != "" || cmd.Index > index || done[cmd.Request] {
+		if !ok || cmd.Error != "" || cmd.Index > index || done[cmd.Request] {
 			continue
 		}
 		done[cmd.Request] = true
-		switch c.Kind {
-		case history.Write, history.Swap:
+		applied = append(applied, c)
+	}
+	return applied
+}
+
+// registerValueAt returns the value of a register after the log entry at index.
+func (in *Input) registerValueAt(key string, index uint64) (value string) {
+	for _, c := range in.callsAppliedUntil(index) {
+		switch {
+		case c.Key != key:
+		case c.Kind == history.Write, c.Kind == history.Swap:
 			value = c.Value
-		case history.Delete:
+		case c.Kind == history.Delete:
 			value = ""
 		}
 	}

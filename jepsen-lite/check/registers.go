@@ -83,7 +83,7 @@ func (in *Input) Registers() (byKey map[string][]porcupine.Operation, open, drop
 			continue
 		}
 		if c.outcome == history.Info {
-			if in.Log.Complete && len(written[c.ID]) == 0 && !in.wasLostInRecovery(c, written) {
+			if in.isMissingFromLog(c, written) {
 				dropped++
 				continue
 			}

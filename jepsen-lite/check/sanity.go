@@ -97,8 +97,8 @@ func (c *call) wasServed() bool {
 	switch c.answer.Error {
 	case "not_found", history.Conflict:
 		return true
-	case "refused": // it is paused already, or not paused
-		return c.Kind == history.Pause || c.Kind == history.Resume
+	case history.Refused: // it is paused already, it is not paused, or the pool is full
+		return c.Kind == history.Pause || c.Kind == history.Resume || c.Kind == history.AddNames
 	}
 	return false
 }

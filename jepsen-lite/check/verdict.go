@@ -80,6 +80,7 @@ func Checkers() []Checker {
 		{"succession", "P19", "Once a new process has answered at an exclusive child's port, no older process answers there.", checkSuccession},
 		{"volumes", "P23", "No child starts on an empty or older copy of its volume, and no acknowledged value is lost.", checkVolumes},
 		{"files", "P22", "Each child finds exactly the shipped files of its revision.", checkShippedFiles},
+		{"names", "P37", "No acknowledged change of a named pool is lost or half done, and in the end exactly its names run, each once.", checkNames},
 		{"intensity", "P3 P10", "No child restarts more often than its restart limit allows, or escalates before it has reached that limit.", checkIntensity},
 		{"order", "P4", "Children that restart together stop in reverse order, and then start in order.", checkGroupOrder},
 		{"liveness", "P5", "Each child that should run is running again in time, after each fault and at the end.", checkLiveness},

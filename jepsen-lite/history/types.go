@@ -48,6 +48,7 @@ type Run struct {
 	Nodes    []string      `json:"nodes"`
 	Checkers []string      `json:"checkers"`
 	Children []Child       `json:"children"`
+	MaxNames int           `json:"max_names,omitempty"` // the limit of the named pool, if there is one
 
 	Began  Time `json:"began"`  // the clients started
 	Faults Time `json:"faults"` // the earliest time for a fault
@@ -97,6 +98,8 @@ type Child struct {
 	Exclusive bool   `json:"exclusive,omitempty"`
 	// Permanent means that the child must run unless a fault prevents it.
 	Permanent bool `json:"permanent,omitempty"`
+	// Named means that the child is an instance of the named pool, so it must run only while the pool has its name.
+	Named bool `json:"named,omitempty"`
 	// Watched means that the child has a liveness check. It may hang or wait for its node, but must then be listed as a problem.
 	Watched bool `json:"watched,omitempty"`
 	// Group is the supervisor whose strategy ties the child to its siblings. Place is the child's
@@ -113,6 +116,9 @@ type OpType string
 
 // Conflict is the error of a Swap that failed because the register had another value.
 const Conflict = "conflict"
+
+// Refused is the error of a request that the cluster's state does not allow.
+const Refused = "refused"
 
 // An operation begins with Invoke and has at most one outcome: OK, Fail (it certainly had no effect) or
 // Info (it may take effect at any later time).
@@ -140,11 +146,15 @@ const (
 	Resume Kind = "resume"
 	Reset  Kind = "reset" // resets a child's restart window
 	Look   Kind = "look"  // any request, only to see whether it is answered
+
+	AddNames    Kind = "add-names" // adds Values to the named pool
+	RemoveNames Kind = "remove-names"
+	ListNames   Kind = "list-names"
 )
 
 // Limits are the error codes that mean that a documented limit was reached and the request had no
 // effect.
-var Limits = map[string]bool{"busy": true, "too_large": true, "refused": true}
+var Limits = map[string]bool{"busy": true, "too_large": true, Refused: true}
 
 // Op is the invocation or the outcome of a client's operation.
 type Op struct {
@@ -157,7 +167,7 @@ type Op struct {
 	Key     string   `json:"key,omitempty"`
 	Value   string   `json:"value,omitempty"`
 	Expect  string   `json:"expect,omitempty"` // only for Swap
-	Values  []string `json:"values,omitempty"` // only for List
+	Values  []string `json:"values,omitempty"` // only for List, and for the kinds about names
 	Index   uint64   `json:"index,omitempty"`  // the log index in the response
 	Error   string   `json:"error,omitempty"`
 	Final   bool     `json:"final,omitempty"` // a read at the end of the run

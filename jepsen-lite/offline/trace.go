@@ -88,8 +88,8 @@ func (t *logTracer) recordCommand(index uint64, c *fsm.Command, r fsm.Result) {
 		t.log.Commands = append(t.log.Commands, history.Command{
 			Index: index, Type: "lost", By: c.Node.ID, Request: c.Node.Reason,
 		})
-	case fsm.TypeApplyTree, fsm.TypeDeleteTree, fsm.TypeVerb:
-		kind := map[fsm.Type]string{fsm.TypeApplyTree: "apply", fsm.TypeDeleteTree: "delete", fsm.TypeVerb: "verb"}[c.Type]
+	case fsm.TypeApplyTree, fsm.TypeDeleteTree, fsm.TypeVerb, fsm.TypeNames:
+		kind := map[fsm.Type]string{fsm.TypeApplyTree: "apply", fsm.TypeDeleteTree: "delete", fsm.TypeVerb: "verb", fsm.TypeNames: "names"}[c.Type]
 		did := history.Command{Index: index, Type: kind, By: c.By, Request: c.Request}
 		if r.Err != nil {
 			did.Error = r.Err.Error()

@@ -85,6 +85,12 @@ func (a *recordingClient) sendRequest(ctx context.Context, n lab.Node, op histor
 		}
 	case history.List:
 		op.Values, err = listSetElements(ctx, c)
+	case history.AddNames:
+		done, err = c.AddInstances(ctx, op.Key, op.Values...)
+	case history.RemoveNames:
+		done, err = c.RemoveInstances(ctx, op.Key, op.Values...)
+	case history.ListNames:
+		op.Values, err = c.Instances(ctx, op.Key)
 	case history.Look:
 		var s apitype.Status
 		s, err = c.Status(ctx)
@@ -161,7 +167,7 @@ func classifyOutcome(kind history.Kind, err error) (history.OpType, string) {
 	if errors.As(err, &op) && op.Op == "dial" {
 		return history.Fail, "no connection"
 	}
-	if kind == history.Read || kind == history.List || kind == history.Look {
+	if kind == history.Read || kind == history.List || kind == history.ListNames || kind == history.Look {
 		return history.Fail, err.Error()
 	}
 	return history.Info, err.Error()

@@ -29,9 +29,10 @@ type Clients struct {
 	mu            sync.Mutex
 	opCounts      map[string]int    // operations by key
 	lastValues    map[string]string // the value of each register that some client saw last
-	haltsDisabled bool              // set by Awaken: clients no longer stop or pause children
+	lastNames     []string          // the list of the named pool that some client saw last
+	haltsDisabled bool              // set by Awaken: clients no longer send the operations in calmKinds
 
-	halting sync.WaitGroup // stop and pause operations in flight
+	halting sync.WaitGroup // such operations in flight
 }
 
 // NewClients makes the clients of a workload.
@@ -67,25 +68,26 @@ func (c *Clients) runClient(ctx context.Context, number int) {
 		if got.Type == history.Info {
 			process = int(c.recorder.lastProcess.Add(1))
 		}
-		c.rememberRegisterValue(got)
+		c.rememberValue(got)
 	}
 }
 
-// undoKinds maps each operation that keeps a child from running to the operation that undoes it.
-var undoKinds = map[history.Kind]history.Kind{history.Stop: history.Start, history.Pause: history.Resume}
+// calmKinds maps each operation that keeps the children from settling to the operation that replaces it at the end of a run.
+var calmKinds = map[history.Kind]history.Kind{
+	history.Stop: history.Start, history.Pause: history.Resume, history.AddNames: history.ListNames, history.RemoveNames: history.ListNames,
+}
 
-// runOperation runs op. After Awaken, it runs a start in place of a stop, and a resume in place of a
-// pause.
+// runOperation runs op. After Awaken, it runs its replacement from calmKinds.
 func (c *Clients) runOperation(ctx context.Context, n lab.Node, process int, op history.Op) history.Op {
-	if undo, halts := undoKinds[op.Kind]; halts && c.tryBeginHalt() {
+	if calm, halts := calmKinds[op.Kind]; halts && c.tryBeginHalt() {
 		defer c.halting.Done()
 	} else if halts {
-		op.Kind = undo
+		op.Kind, op.Values = calm, nil
 	}
 	return c.recorder.runOperation(ctx, n, process, op)
 }
 
-// tryBeginHalt registers a stop or pause as in flight. After Awaken it does nothing and returns false.
+// tryBeginHalt registers an operation from calmKinds as in flight. After Awaken it does nothing and returns false.
 func (c *Clients) tryBeginHalt() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,9 +97,8 @@ func (c *Clients) tryBeginHalt() bool {
 	return !c.haltsDisabled
 }
 
-// rememberRegisterValue stores the value that a successful operation read or wrote, for later swaps to
-// expect.
-func (c *Clients) rememberRegisterValue(op history.Op) {
+// rememberValue stores what a successful operation read or wrote, for later swaps to expect and for IsListed.
+func (c *Clients) rememberValue(op history.Op) {
 	if op.Type != history.OK {
 		return
 	}
@@ -106,6 +107,8 @@ func (c *Clients) rememberRegisterValue(op history.Op) {
 	switch op.Kind {
 	case history.Write, history.Read, history.Delete, history.Swap:
 		c.lastValues[op.Key] = op.Value
+	case history.ListNames:
+		c.lastNames = op.Values
 	}
 }
 
@@ -141,6 +144,10 @@ func (c *Clients) randomOperation(rng *rand.Rand) (history.Op, bool) {
 		op.Key, limit = "set", maxElements
 	case history.List:
 		op.Key = "set"
+	case history.AddNames, history.RemoveNames:
+		op.Key, op.Values = namedPool, randomNames(rng)
+	case history.ListNames:
+		op.Key = namedPool
 	case history.Start, history.Stop:
 		paths := c.workload.childPathsWhere(func(t Tree) bool { return t.Toggled })
 		op.Key = paths[rng.IntN(len(paths))]
@@ -172,7 +179,7 @@ func (w Workload) childPathsWhere(match func(Tree) bool) (paths []string) {
 }
 
 // Awaken starts and resumes all children that clients may have stopped or paused, so that everything
-// runs at the end. It first waits for stops and pauses in flight, and clients send no more of them.
+// runs at the end. It first waits for stops, pauses and changes of names in flight, and clients send no more of them.
 func (c *Clients) Awaken(ctx context.Context) error {
 	c.mu.Lock()
 	c.haltsDisabled = true
@@ -195,13 +202,15 @@ func (c *Clients) Awaken(ctx context.Context) error {
 	return nil
 }
 
-// Final reads each register and the set once more, from the first node that responds.
+// Final reads each register, the set and the named pool once more, from the first node that responds.
 func (c *Clients) Final(ctx context.Context) error {
 	for key := range c.opCounts {
 		op := history.Op{Kind: history.Read, Key: key, Final: true}
 		switch {
 		case key == "set":
 			op.Kind = history.List
+		case key == namedPool:
+			op.Kind = history.ListNames
 		case len(key) < 4 || key[:4] != "reg-":
 			continue
 		}
@@ -223,7 +232,7 @@ func (c *Clients) retryOnAllNodes(ctx context.Context, op history.Op) error {
 				continue
 			}
 			last = c.recorder.runOperation(ctx, n, process, op)
-			if last.Type == history.OK || last.Error == "refused" {
+			if last.Type == history.OK || last.Error == history.Refused {
 				return nil
 			}
 			if last.Type == history.Info {

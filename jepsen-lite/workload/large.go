@@ -15,7 +15,7 @@ const largeSize = 2000
 
 // largeWorkload combines the trees, operations and checkers of others, and adds idle children up to
 // largeSize. It leaves out workloads that change the cluster's membership, fill it with trees, drain nodes,
-// or need heartbeats in time.
+// change names, or need heartbeats in time.
 func largeWorkload(others []Workload) Workload {
 	w := Workload{
 		Name: "large", Line: "2,000 children, among them those of the other workloads",
@@ -24,7 +24,7 @@ func largeWorkload(others []Workload) Workload {
 	children := 0
 	for _, o := range others {
 		hasWatchedChildren := slices.ContainsFunc(o.Expect(), func(c history.Child) bool { return c.Watched })
-		if o.Churn || o.Crowd > 0 || o.HasVolumes() || hasWatchedChildren {
+		if o.Churn || o.Crowd > 0 || o.HasVolumes() || o.MaxNames() > 0 || hasWatchedChildren {
 			continue
 		}
 		maps.Copy(w.Mix, o.Mix)

@@ -61,6 +61,8 @@ type Tree struct {
 	grace time.Duration
 	// keys are further lines for each child in the tree file. instances are the names of the instances that they give it.
 	keys, instances []string
+	// maxNames makes the child the template of a named pool with this limit. Clients add and remove the instances.
+	maxNames int
 }
 
 // Shipment says what a tree has in its `files`.
@@ -156,7 +158,7 @@ func smallWorkloads() []Workload {
 			Checkers: []string{"overlap", "connections", "succession"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
 			Trees: []Tree{{Name: "served", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, witness.Script{Serve: true})}, steady},
 		},
-		volumeWorkload(calm), outageWorkload(calm), healthWorkload(calm, steady),
+		volumeWorkload(calm), outageWorkload(calm), healthWorkload(calm, steady), namesWorkload(steady),
 		{
 			Name: "churn", Line: "nodes join and leave between faults",
 			Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Churn: true, Trees: []Tree{steady},
@@ -262,9 +264,9 @@ func (w Workload) Expect() []history.Child {
 		for i, m := range t.Children {
 			c := history.Child{
 				Path: t.Name + "/" + m.ID, Exclusive: t.Exclusive, Permanent: !t.Toggled && !t.Held && m.Script.Crash == 0 && t.Strategy == "",
-				Restarts: t.Restarts, Period: t.Period, Watched: m.Script.Watchdog,
+				Restarts: t.Restarts, Period: t.Period, Watched: m.Script.Watchdog, Named: t.maxNames > 0,
 			}
-			if m.Script.Save > 0 || len(t.keys) > 0 { // it may wait for its node, or for its schedule
+			if m.Script.Save > 0 || len(t.keys) > 0 || c.Named { // it may wait for its node, its schedule or its name
 				c.Permanent = false
 			}
 			if t.Strategy != "" {
@@ -301,28 +303,41 @@ func (t Tree) File(program, socket string) string {
 	}
 	text += "children:\n"
 	for _, m := range t.Children {
-		m.Script.Socket = socket
-		command := m.Script.Command(program)
-		text += fmt.Sprintf("  - id: %s\n    run: [%q", m.ID, command[0])
-		for _, a := range command[1:] {
-			text += fmt.Sprintf(", %q", a)
+		keys := t.childKeys(m, program, socket)
+		if t.maxNames > 0 {
+			keys = wrapInNamedPool(keys, t.maxNames)
 		}
-		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: %v\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime, cmp.Or(t.grace, defaultGrace))
-		for _, line := range t.keys {
-			text += "    " + line + "\n"
-		}
-		if t.notifies {
-			text += "    probe: {notify: true}\n"
-		}
-		if t.Ships != ShipsNothing {
-			text += "    files: ./" + filesFolder + "\n"
-		}
-		if m.Script.Save > 0 {
-			text += "    volumes: [" + m.ID + "]\n"
-		}
-		if m.Script.Serve {
-			text += fmt.Sprintf("    ports: {register: {at: %q}}\n", registerAddress)
-		}
+		text += "  - id: " + m.ID + "\n" + keys
+	}
+	if t.maxNames > 0 {
+		return text // no tree of version 0.8 has a named pool
 	}
 	return oldspec.File(text) // the checkers know OTP's rules
+}
+
+// childKeys returns the lines of a child in the tree file, without its id.
+func (t Tree) childKeys(m Member, program, socket string) string {
+	m.Script.Socket = socket
+	command := m.Script.Command(program)
+	text := fmt.Sprintf("    run: [%q", command[0])
+	for _, a := range command[1:] {
+		text += fmt.Sprintf(", %q", a)
+	}
+	text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: %v\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime, cmp.Or(t.grace, defaultGrace))
+	for _, line := range t.keys {
+		text += "    " + line + "\n"
+	}
+	if t.notifies {
+		text += "    probe: {notify: true}\n"
+	}
+	if t.Ships != ShipsNothing {
+		text += "    files: ./" + filesFolder + "\n"
+	}
+	if m.Script.Save > 0 {
+		text += "    volumes: [" + m.ID + "]\n"
+	}
+	if m.Script.Serve {
+		text += fmt.Sprintf("    ports: {register: {at: %q}}\n", registerAddress)
+	}
+	return text
 }

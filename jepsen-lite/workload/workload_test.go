@@ -177,7 +177,7 @@ func TestAwaken(t *testing.T) {
 		}
 		for i, op := range asked {
 			awakening = awakening || !clientOf[op.Process]
-			switch _, halt := undoKinds[op.Kind]; {
+			switch _, halt := calmKinds[op.Kind]; {
 			case halt && (awakening || i >= before && op.Type == history.Invoke):
 				t.Fatalf("%+v, and all was to run", op)
 			case halt:
