@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"time"
 
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/node"
 )
 
 // The size of row (q2).
@@ -17,7 +17,7 @@ const (
 	nameClients         = 16
 	// In each round, each cluster gets requestsPerBurst requests of each kind.
 	nameRounds, requestsPerBurst = 15, 320
-	statusCount, nameLosses      = 5, 2
+	statusCount                  = 5
 	// burstAftermath is the time for the agents to report the last starts and exits of a burst.
 	burstAftermath = 100 * time.Millisecond
 )
@@ -27,7 +27,7 @@ type namesCluster struct {
 	*fleet
 	tree    string
 	names   []string         // the names that stay in the pool
-	clients []*client.Client // each has its own connection to the leader
+	clients []*client.Client // each has its own connection to the leader, and a token for the tree
 
 	empty, adds, removals burstSamples
 	status, failover      []float64 // milliseconds
@@ -49,7 +49,7 @@ func (l *lab) rowNames(ctx context.Context) error {
 			}{
 				{nameRounds, (*namesCluster).measureChanges},
 				{statusCount, (*namesCluster).measureStatus},
-				{nameLosses, (*namesCluster).measureFailover},
+				{1, (*namesCluster).measureFailover},
 			} {
 				for turn := range 2 * step.times {
 					if err := step.measure([]*namesCluster{small, large}[turn%2], ctx, turn); err != nil {
@@ -71,8 +71,12 @@ func (l *lab) withNamesCluster(ctx context.Context, tree string, size int, measu
 			return err
 		}
 		c := &namesCluster{fleet: f, tree: tree, names: spreadNames(l.scaleSize(size, 2*clusterSize), "")}
+		operator, err := voters[0].client.Grant(ctx, "signup", apitype.Grant{Role: access.Operate.String(), Tree: tree, Print: true})
+		if err != nil {
+			return err
+		}
 		for range nameClients {
-			cl, err := client.New(client.Config{Socket: node.Socket(c.dataDirOf(voters[0])), By: "bench"})
+			cl, err := client.New(client.Config{API: voters[0].Nodes[0].Bind, CA: []byte(operator.CA), Credential: operator.Credential})
 			if err != nil {
 				return err
 			}
@@ -80,7 +84,7 @@ func (l *lab) withNamesCluster(ctx context.Context, tree string, size int, measu
 			c.clients = append(c.clients, cl)
 		}
 		const file = "name: %s\nchildren:\n  - {id: tenants, pool: {named: true, max: %d, template: {func: %s, min_uptime: 0s}}}\n"
-		if _, err := c.clients[0].Apply(ctx, tree, fmt.Sprintf(file, tree, manyNames+requestsPerBurst, idleFunc), "bench"); err != nil {
+		if _, err := voters[0].client.Apply(ctx, tree, fmt.Sprintf(file, tree, manyNames+requestsPerBurst, idleFunc), "bench"); err != nil {
 			return err
 		}
 		started := f.childStarts.expectStarts(c.pathsOf(c.names)...)
@@ -102,8 +106,6 @@ func spreadNames(count int, suffix string) []string {
 	}
 	return names
 }
-
-func (c *namesCluster) dataDirOf(h *host) string { return filepath.Join(c.data, h.name()) }
 
 func (c *namesCluster) pool() string { return c.tree + "/tenants" }
 
@@ -167,28 +169,20 @@ func (c *namesCluster) measureBurst(ctx context.Context, samples *burstSamples, 
 
 func (c *namesCluster) measureStatus(ctx context.Context, _ int) error {
 	began := monotonicNow()
-	_, err := runCommand(newCommand(ctx, c.binary, "--data", c.dataDirOf(c.hosts[0]), "status"), nil)
+	_, err := runCommand(newCommand(ctx, c.binary, "--data", filepath.Join(c.data, c.hosts[0].name()), "status"), nil)
 	c.status = append(c.status, toMillis(monotonicNow()-began))
 	return err
 }
 
-// measureFailover kills the follower that has the most instances, and starts it again when they run elsewhere.
+// measureFailover kills a follower, which has a third of the instances.
 func (c *namesCluster) measureFailover(ctx context.Context, _ int) error {
 	voters, err := c.waitUntilHealthy(ctx)
 	if err != nil {
 		return err
 	}
-	paths, countByPID := c.pathsOf(c.names), make(map[int]int)
-	for _, path := range paths {
-		countByPID[c.childStarts.latestPID(path)]++
-	}
-	lost := slices.MaxFunc(voters[1:], func(a, b *host) int { return countByPID[a.pid()] - countByPID[b.pid()] })
-	took, err := c.timeFailover(ctx, lost, faultKill, paths)
-	if err != nil {
-		return err
-	}
+	took, err := c.timeFailover(ctx, voters[1], faultKill, c.pathsOf(c.names))
 	c.failover = append(c.failover, toMillis(took))
-	return c.startHost(lost)
+	return err
 }
 
 func (l *lab) reportNames(small, large *namesCluster) {
