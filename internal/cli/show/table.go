@@ -1,6 +1,7 @@
 package show
 
 import (
+	"bufio"
 	"cmp"
 	"fmt"
 	"io"
@@ -138,8 +139,10 @@ func (t *table) print(w io.Writer, indent string) {
 		}
 		widths[i] = max(widths[i], len(head[i].text))
 	}
+	buffered := bufio.NewWriter(w) // a table can have 100,000 rows
+	defer buffered.Flush()
 	for _, row := range append([][]cell{head}, t.rows...) {
-		t.printRow(w, indent, row, widths)
+		t.printRow(buffered, indent, row, widths)
 	}
 }
 
