@@ -37,7 +37,7 @@ type Holdings struct {
 	// File is the current tree file, and Rollback is the file that a failed update would restore. Both may be nil.
 	File, Rollback *tree.Spec
 	Scaled         []tree.Scaled
-	// Names has the names in each named pool, by path. A change of names needs them only if the tree has volumes.
+	// Names has the names in each named pool, by path. A change of names needs them only if its pool has volumes.
 	Names map[string][]string
 	// Leaving is the number of removed children that have not stopped yet.
 	Leaving int

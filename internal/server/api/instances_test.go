@@ -1,12 +1,16 @@
 package api_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 func shopWithTenants(most int, keys string) string {
@@ -83,5 +87,52 @@ func TestNameCannotChooseTheTargetOfAHealthCheck(t *testing.T) {
 		if code, body := admin("POST", "/v1/plan", shopWithTenants(2, fmt.Sprintf("liveness: {http: %q}", url))); code != want {
 			t.Errorf("%s: %d %s", url, code, body)
 		}
+	}
+}
+
+// A sign-up service has a token for one tree, and its requests must be able to share a log entry.
+func TestAddsWithoutVolumesAreCommittedTogether(t *testing.T) {
+	const count = 3
+	w := newWorld(t, 1)
+	operator, leader := w.grantShop(access.Operate), w.nodes[0]
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(count, ""))})
+	var submitted atomic.Int32
+	commit := make(chan struct{})
+	leader.mu.Lock()
+	leader.before = func(context.Context) error {
+		submitted.Add(1)
+		<-commit
+		return nil
+	}
+	leader.mu.Unlock()
+	var requests sync.WaitGroup
+	defer requests.Wait()
+	defer close(commit)
+	for i := range count {
+		requests.Go(func() {
+			if code, body := operator("POST", "/v1/instances", fmt.Sprintf(`{"path":"shop/tenants","add":["n%d"]}`, i)); code != 200 {
+				t.Errorf("%d %s", code, body)
+			}
+		})
+	}
+	poll.Until(t, "all requests are submitted", func() bool { return submitted.Load() == count })
+}
+
+func TestConcurrentAddsStayWithinTheShareOfVolumes(t *testing.T) {
+	w := newFilesWorld(t, 1)
+	operator := w.grantShop(access.Operate)
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(500, "volumes: [a, b, c, d, e, f, g, h, i, j]"))})
+	var accepted atomic.Int32
+	var requests sync.WaitGroup
+	for i := range 32 {
+		requests.Go(func() {
+			if code, _ := operator("POST", "/v1/instances", fmt.Sprintf(`{"path":"shop/tenants","add":["n%d"]}`, i)); code == 200 {
+				accepted.Add(1)
+			}
+		})
+	}
+	requests.Wait()
+	if got := accepted.Load(); got != 10 {
+		t.Errorf("%d names with 10 volumes each were accepted, want 10", got)
 	}
 }

@@ -2,10 +2,13 @@ package api
 
 import (
 	"context"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
@@ -15,19 +18,22 @@ import (
 
 // This file keeps a caller with rights for one tree within the tree's shares of the cluster. Package fields has the
 // numbers. The leader checks and commits such requests one at a time for each tree, because otherwise several
-// requests could each pass the check.
+// requests could each pass the check. Only adds of names without volumes go together: they take nothing from a share,
+// because their pool was counted at its max.
 
 const (
 	// sealOverhead is how many bytes encryption adds to the value of a secret.
 	sealOverhead = 28
 	// maxCommitWait limits how long the next request for a tree waits for the outcome of the previous request.
 	maxCommitWait = time.Minute
+	// A change locks either one unit of scopedTree.changing, or all units.
+	sharedLock, exclusiveLock = 1, math.MaxInt32
 )
 
 // scopedTree is what the callers with rights for one tree are doing on this node.
 type scopedTree struct {
-	changing chan struct{} // held from the check of a change until its commit
-	execs    atomic.Int64  // commands of exec that run on this node
+	changing *semaphore.Weighted // held from the check of a change until its commit
+	execs    atomic.Int64        // commands of exec that run on this node
 
 	mu      sync.Mutex
 	imports []string // the volumes that requests are importing
@@ -46,7 +52,7 @@ func (all *scopedTrees) get(name string) *scopedTree {
 		all.byName = make(map[string]*scopedTree)
 	}
 	if all.byName[name] == nil {
-		all.byName[name] = &scopedTree{changing: make(chan struct{}, 1)}
+		all.byName[name] = &scopedTree{changing: semaphore.NewWeighted(exclusiveLock)}
 	}
 	return all.byName[name]
 }
@@ -57,14 +63,11 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 	if name == "" {
 		return commit(ctx)
 	}
-	release, err := acquireSlot(ctx, s.scopedTrees.get(name).changing)
+	release, err := s.lockTreeFor(ctx, name, change)
 	if err != nil {
 		return fsm.Result{}, err
 	}
 	defer release()
-	if err := s.cfg.Cluster.Verify(ctx); err != nil { // a new leader may not have applied all earlier changes yet
-		return fsm.Result{}, err
-	}
 	if err := s.checkShares(name, change); err != nil {
 		return fsm.Result{}, err
 	}
@@ -91,6 +94,49 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 	defer cancel()
 	defer context.AfterFunc(s.stopping, cancel)()
 	return commit(ctx)
+}
+
+// lockTreeFor waits until no other change of a tree can invalidate the check of a change.
+func (s *Server) lockTreeFor(ctx context.Context, name string, change fields.Change) (unlock func(), err error) {
+	if change.Add != nil {
+		if unlock, err = s.lockTree(ctx, name, sharedLock); err != nil {
+			return nil, err
+		}
+		var hasVolumes bool
+		s.cfg.Cluster.Machine().View(func(v fsm.View) { hasVolumes = poolHasVolumes(v, change.Add.Path) })
+		if !hasVolumes {
+			return unlock, nil
+		}
+		unlock()
+	}
+	return s.lockTree(ctx, name, exclusiveLock)
+}
+
+// lockTree returns when it has the units of the tree's lock, and the state has all earlier changes. A new leader may lack some.
+func (s *Server) lockTree(ctx context.Context, name string, units int64) (unlock func(), err error) {
+	changing := s.scopedTrees.get(name).changing
+	if err := changing.Acquire(ctx, units); err != nil {
+		return nil, err
+	}
+	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+		changing.Release(units)
+		return nil, err
+	}
+	return func() { changing.Release(units) }, nil
+}
+
+// poolHasVolumes reports whether the instances of a pool have volumes, now or after a failed update.
+func poolHasVolumes(v fsm.View, pool string) (found bool) {
+	t := v.Tree(tree.TreeName(pool))
+	if t == nil {
+		return false
+	}
+	for _, file := range []*tree.Spec{new(t.Spec()), t.RollbackSpec()} {
+		if file != nil {
+			file.EachProgram(func(path string, p *tree.Program) { found = found || path == pool && len(p.Volumes) > 0 })
+		}
+	}
+	return found
 }
 
 // submitWithinShares submits a command. If the command can make a tree larger, it uses commitWithinShares.
@@ -156,7 +202,7 @@ func (s *Server) checkShares(name string, change fields.Change) error {
 	var has fields.Holdings
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		has = holdingsOf(v, name)
-		if t := v.Tree(name); t != nil && (change.Add == nil || len(has.Volumes) > 0) { // most adds need no copy of the pool
+		if t := v.Tree(name); t != nil && (change.Add == nil || poolHasVolumes(v, change.Add.Path)) { // most adds need no copy of the pool
 			has.Names = t.AllNames()
 		}
 	})
