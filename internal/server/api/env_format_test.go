@@ -31,7 +31,7 @@ func TestDeployedChildKeepsItsEnvFormat(t *testing.T) {
 		must(cl.Apply(t.Context(), "shop", renamedAndNew, ""))(t)
 		text := must(cl.Spec(t.Context(), "shop"))(t)
 		stored := must(spec.Parse("", []byte(text)))(t)
-		if got := strings.Join(envfile.ListWithoutFormat(stored), " "); got != "shop/new" || !strings.Contains(text, "env_format: "+format) {
+		if got := strings.Join(envfile.ListWithoutFormat(&stored), " "); got != "shop/new" || !strings.Contains(text, "env_format: "+format) {
 			t.Errorf("%s: the stored file is\n%s", format, text)
 		}
 		if plan := must(cl.Plan(t.Context(), text))(t); len(plan.Changes) > 0 {
