@@ -13,7 +13,6 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/lineage"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/process/functions"
 )
 
 // Gossip is the part of package gossip that the cluster uses.
@@ -68,10 +67,6 @@ type Config struct {
 	// that differs from the majority replaces its state with the result. If State is nil, the replica is
 	// not repaired.
 	State func(ctx context.Context, leader, addr string) ([]byte, error)
-
-	// Functions are the functions of the program that embeds the node. It is nil if the node is not
-	// embedded.
-	Functions *functions.Registry
 
 	// SnapshotEvery is the number of entries between two snapshots, and the number kept behind
 	// a snapshot; 0 means 8,192, and 10,240 kept. Only simulations set it, to a low value.

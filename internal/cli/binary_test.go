@@ -14,9 +14,9 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
-	"github.com/selfware/selfware/node"
 )
 
 // binary is the program, built once for all tests.

@@ -16,10 +16,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/node"
 )
 
 // devAddressPrefix is where the dev command puts its nodes: at 127.0.0.11 and the following addresses.

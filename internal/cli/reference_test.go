@@ -205,7 +205,7 @@ func TestSettingsReference(t *testing.T) {
 		return !slices.ContainsFunc(app.Command("join").Flags, func(f cli.Flag) bool { return f.Names()[0] == own.Names()[0] })
 	})
 	var rows [][]string
-	for _, s := range reference.Items(t, "../../node/settings.go") {
+	for _, s := range reference.Items(t, "../node/settings.go") {
 		if !strings.HasPrefix(s.Name, "Settings.") {
 			continue
 		}
@@ -222,7 +222,7 @@ func TestSettingsReference(t *testing.T) {
 	p.Table([]string{"Key", "Flag", "Default", "Meaning"}, rows)
 	addProfiles(p)
 	p.Add("## Files\n\nThe data dir contains these files. Each node needs its own data dir: a copy cannot run as another node.")
-	doc, err := os.ReadFile("../../node/doc.go")
+	doc, err := os.ReadFile("../node/doc.go")
 	if err != nil {
 		t.Fatal(err)
 	}

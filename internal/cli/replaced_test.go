@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/console"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 func labFile(name string, version int) string {

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/node"
 )
 
 // TestMissingAddressHasACommand: a node whose address is gone from the machine says what to type, and

@@ -12,8 +12,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/cli/exit"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/node"
 )
 
 // TestRefusedDowngradeIsExplained: if a binary is too old for the cluster, the error of upgrade begins

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 // binary builds selfware-node once per test run.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 // URL returns the base URL of a node's API, for use with [Node.HTTP]. Its host is not an address but the

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/jepsen-lite/lab"
-	"github.com/selfware/selfware/node"
 )
 
 // stopAllNodes shuts down the nodes in a random order. Each stop begins a gap after the previous one, even if that has not

@@ -8,7 +8,7 @@ export GOGC=400 GOMEMLIMIT=1GiB
 export GOFLAGS="-ldflags=-w $GOFLAGS"
 
 # Packages whose tests start processes or depend on real time, as a pattern for grep -P.
-real_time='^\./(internal/(process|relay|server|cli(?!/simulate))|api|node|examples|cluster/raftnet|cluster/raftstore)(/|$)'
+real_time='^\./(internal/(process|relay|server|node|cli(?!/simulate))|api|node|examples|cluster/raftnet|cluster/raftstore)(/|$)'
 
 # product_packages lists the packages that have tests, without the test tools.
 product_packages() {

@@ -28,7 +28,7 @@ code=':!docs :(exclude,glob)*.md :!examples/README.md'
 not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh :!scripts/lib/searches.sh'
 scripts="scripts $not_runners"
 core='tree supervisor'
-cluster="$core placement fsm cluster gossip node internal/agent internal/decide internal/model internal/test/lab"
+cluster="$core placement fsm cluster gossip node internal/node internal/agent internal/decide internal/model internal/test/lab"
 processes='internal/process internal/base'
 commands='cmd api view internal/cli internal/server internal/status internal/answers internal/remote'
 images='internal/network internal/storage internal/leader internal/remote internal/test/imagetest'
@@ -63,9 +63,9 @@ when='has_turn 1' suite explore-level-1 3 '' "$core internal/test/explore" go_ru
 chaos_paths="$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml"
 suite chaos-scripts/faults 12 "$tools" "$chaos_paths" chaos_faults
 suite chaos-scripts/random 10 "$tools" "$chaos_paths" chaos_random
-suite test-cgroup 2 "$uml $containers procps python3" "$processes node internal/agent internal/status/usage internal/network internal/test/cgrouptest"
-suite test-systemd 5 "$tools" "$processes node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
-when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes node cmd internal/cli deploy internal/test/systemdtest internal/test/bug"
+suite test-cgroup 2 "$uml $containers procps python3" "$processes internal/node internal/agent internal/status/usage internal/network internal/test/cgrouptest"
+suite test-systemd 5 "$tools" "$processes internal/node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
+when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug"
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster $images internal/relay examples internal/test/daemontest"
@@ -94,7 +94,7 @@ suite test-deploys/upgrade 5 "$containers git sqlite3" "$deploys_paths" run_make
 mirror_row() {
 	suite "test-mirror/$1" "$2" \
 		"$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
-		'fsm cluster node internal/agent internal/decide internal/process/keeper internal/*/mirror/* internal/storage/volume
+		'fsm cluster internal/node internal/agent internal/decide internal/process/keeper internal/*/mirror/* internal/storage/volume
 		internal/test/mirrortest internal/test/wordpress' \
 		run_make test-mirror ONLY="$3"
 }
@@ -108,7 +108,7 @@ when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
 	'api view deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
 suite test-browser 3 'chromium fonts-liberation' 'api view internal/server internal/test/browsertest internal/test/webtest'
-suite test-packages 6 "$tools lintian rpm mandoc" "cmd node internal/cli internal/process/keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
+suite test-packages 6 "$tools lintian rpm mandoc" "cmd internal/node internal/cli internal/process/keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
 machines_row() {
 	suite "test-machines/$1" "$2" "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git
 		rpm dpkg-dev iproute2 curl openssl pebble busybox-static" \

@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -19,7 +20,8 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
+	"github.com/selfware/selfware/internal/process/functions"
 	trees "github.com/selfware/selfware/tree"
 )
 
@@ -82,32 +84,37 @@ func runHost(cfg hostConfig) error {
 	return <-ended
 }
 
-func (cfg hostConfig) startNode(opt node.Options, f cluster.Func) (n *node.Node, err error) {
-	e := node.Embed{
-		Dir: filepath.Join(cfg.Dir, opt.Name), Options: opt, Join: cfg.Join, Token: cfg.Token,
-		Functions: map[string]cluster.Func{idleFunc: f}, Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
+// startNode does not use the public package node, because the host's commands need the node's part of the cluster.
+func (cfg hostConfig) startNode(opt node.Options, f cluster.Func) (*node.Node, error) {
+	dir := filepath.Join(cfg.Dir, opt.Name)
+	e := node.Embedding{Functions: new(functions.Registry)}
+	if err := errors.Join(cfg.prepareDataDir(dir, opt), e.Functions.Register(idleFunc, f)); err != nil {
+		return nil, err
 	}
-	if cfg.Workers {
-		if e.Token, err = enrollWorkerNode(e); err != nil {
-			return nil, err
-		}
-	}
-	return node.Start(context.Background(), e)
+	return node.Start(context.Background(), dir, node.Config{Version: "embedded", Logger: slog.New(slog.NewTextHandler(os.Stderr, nil))}, e)
 }
 
-// enrollWorkerNode prepares the data dir of a worker node, and returns the token that is stored there.
-func enrollWorkerNode(e node.Embed) (string, error) {
-	token, err := access.ParseWorkerToken(e.Token)
-	if err != nil {
-		return "", err
+func (cfg hostConfig) prepareDataDir(dir string, opt node.Options) (err error) {
+	switch {
+	case cfg.Workers:
+		err = cfg.enrollWorkerNode(dir, opt)
+	case cfg.Join != "":
+		_, err = node.Join(dir, cfg.Join, cfg.Token, opt)
+	default:
+		_, err = node.Init(dir, opt)
 	}
-	_, err = node.JoinAsWorker(e.Dir, e.Join, token.Cluster, e.Options, func(addr, name string, public []byte) (apitype.Enrolled, error) {
+	return err
+}
+
+func (cfg hostConfig) enrollWorkerNode(dir string, opt node.Options) error {
+	token, err := access.ParseWorkerToken(cfg.Token)
+	if err != nil {
+		return err
+	}
+	_, err = node.JoinAsWorker(dir, cfg.Join, token.Cluster, opt, func(addr, name string, public []byte) (apitype.Enrolled, error) {
 		return client.Enroll(context.Background(), addr, token, name, public)
 	})
-	if err != nil {
-		return "", err
-	}
-	return node.Token(e.Dir)
+	return err
 }
 
 // newIdleFunc returns a function that reports its start and then waits until it is stopped.

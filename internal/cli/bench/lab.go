@@ -12,8 +12,8 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/storage/folder"
-	"github.com/selfware/selfware/node"
 )
 
 // lab holds what the rows share: the start reports of children, the child program, and the running

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 const (

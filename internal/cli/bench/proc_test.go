@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/process/keeper"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/node"
 )
 
 // The test binary plays the parts that selfware-node has in a benchmark.

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 // clusterSize is the number of nodes in the standard real and bare clusters.

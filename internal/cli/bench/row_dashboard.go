@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/server/web"
-	"github.com/selfware/selfware/node"
 )
 
 // The size of row (p).

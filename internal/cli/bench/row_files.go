@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/storage/folder"
-	"github.com/selfware/selfware/node"
 )
 
 // Sample counts of rows (u), (v) and (w).

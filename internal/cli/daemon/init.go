@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 func initCommand(l launcher) *cli.Command {

@@ -27,7 +27,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/knock"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/decide/profiles"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 // leaderContactTimeout is how long join keeps trying to reach the leader, which may have just changed.

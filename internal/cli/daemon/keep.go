@@ -21,9 +21,9 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/upgrade"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/process/keeper"
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/node"
 )
 
 func stopTimeoutFlag() cli.Flag {

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/recovery"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 func recoverCommand() *cli.Command {

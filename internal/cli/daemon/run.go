@@ -22,8 +22,8 @@ import (
 	"github.com/selfware/selfware/internal/cli/datadir"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/process/keeper"
-	"github.com/selfware/selfware/node"
 )
 
 const (

@@ -20,7 +20,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/datadir"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 func settingsFlags() []cli.Flag {

@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/dev"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 // HowToChooseNode is the advice for a command that has no node to talk to.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/storage/store/host"
-	"github.com/selfware/selfware/node"
 )
 
 // rejoinAdvice tells the user what to do with a node that its cluster no longer accepts.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 func TestFreeBlock(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/storage/store/host"
-	"github.com/selfware/selfware/node"
 )
 
 // member is one node of the cluster and its process.

@@ -25,8 +25,8 @@ import (
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/knock"
 	"github.com/selfware/selfware/internal/cli/replay"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/server/api"
-	"github.com/selfware/selfware/node"
 )
 
 // defaultGossipPort is the default of the flag --port.

@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/datadir"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/process/keeper"
-	"github.com/selfware/selfware/node"
 )
 
 // releaseCheckTimeout limits each question that checkReleases asks the running node.

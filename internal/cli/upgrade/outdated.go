@@ -28,7 +28,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/node"
+	"github.com/selfware/selfware/internal/node"
 )
 
 // restartTimeout is how long a restarted child, or an upgraded node, may take to run again.

@@ -8,8 +8,8 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/internal/cli/datadir"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/storage/store/host"
-	"github.com/selfware/selfware/node"
 )
 
 func allowNewStore(c *cli.Context) error {

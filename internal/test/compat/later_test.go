@@ -46,7 +46,7 @@ func newFields() []patch.Patch {
 `),
 		patch.In("internal/model/link/link.go", "\tVersion string `cbor:\"version\" json:\"version\"`\n",
 			"\tVersion string `cbor:\"version\" json:\"version\"`\n\tRack    string `cbor:\"rack,omitempty\" json:\"rack,omitempty\" "+tag+"`\n"),
-		patch.In("node/node.go", "Profile: string(s.Profile), Version: version,\n", "Profile: string(s.Profile), Version: version, Rack: \"r1\",\n"),
+		patch.In("internal/node/node.go", "Profile: string(s.Profile), Version: version,\n", "Profile: string(s.Profile), Version: version, Rack: \"r1\",\n"),
 	}
 }
 

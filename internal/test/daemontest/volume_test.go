@@ -12,10 +12,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/test/seed"
-	"github.com/selfware/selfware/node"
 )
 
 const (

@@ -93,7 +93,7 @@ func ofAnotherFormat(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	overlay, err := patch.Write(lab.Root(), dir, []patch.Patch{
-		patch.In("node/settings.go", "const Format = 1\n", "const Format = 2\n"),
+		patch.In("internal/node/settings.go", "const Format = 1\n", "const Format = 2\n"),
 	}, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -38,7 +38,7 @@ func TestReload(t *testing.T) {
 var broken = sync.OnceValues(func() (programs []string, err error) {
 	for name, change := range map[string]patch.Patch{
 		"fails":  patch.In("internal/cli/daemon/keep.go", "\tfd, ok := keeper.Connection()\n", "\tfd, ok := keeper.Connection()\n\tos.Exit(7)\n"),
-		"format": patch.In("node/settings.go", "const Format = 1\n", "const Format = 2\n"),
+		"format": patch.In("internal/node/settings.go", "const Format = 1\n", "const Format = 2\n"),
 	} {
 		dir := filepath.Join(filepath.Dir(binary), name)
 		err = os.Mkdir(dir, 0o755)

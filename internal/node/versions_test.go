@@ -21,14 +21,14 @@ func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 	oldIP := l.address()
 	serveOldVersion(t, oldIP)
 
-	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}}
+	e := program{Dir: t.TempDir(), Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}}
 	if _, err := Init(e.Dir, e.Options); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(filepath.Join(e.Dir, "peers"), []byte(`[{"id":"old","cluster":"`+oldIP+`:7401"}]`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err := Start(t.Context(), e)
+	_, err := startProgram(t.Context(), e)
 	if _, isTooOld := errors.AsType[*release.TooOldError](err); !isTooOld {
 		t.Fatalf("got %v", err)
 	}
@@ -41,7 +41,7 @@ func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(e.Dir, versionsCheckedFile), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	n, err := Start(t.Context(), e)
+	n, err := startProgram(t.Context(), e)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,8 +55,8 @@ func TestNodeStopsWhenAnOldPeerStartsLater(t *testing.T) {
 	l := &lab{t: t, block: loopback.Reserve(t)}
 	oldIP := l.address()
 	token := mux.Token{ClusterID: "c-1", Key: mux.NewKey()}
-	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: oldIP, Token: token.Encode()}
-	n, err := Start(t.Context(), e)
+	e := program{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: oldIP, Token: token.Encode()}
+	n, err := startProgram(t.Context(), e)
 	if err != nil {
 		t.Fatal(err)
 	}

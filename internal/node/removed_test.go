@@ -10,15 +10,15 @@ import (
 )
 
 // newStoppedNode returns the settings with which a node that has run once starts again.
-func newStoppedNode(t *testing.T) Embed {
-	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: newLab(t, nil).address()}}
+func newStoppedNode(t *testing.T) program {
+	e := program{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: newLab(t, nil).address()}}
 	startAndClose(t, e)
 	return e
 }
 
-func startAndClose(t *testing.T, e Embed) {
+func startAndClose(t *testing.T, e program) {
 	t.Helper()
-	n, err := Start(t.Context(), e)
+	n, err := startProgram(t.Context(), e)
 	if err == nil {
 		err = n.Close()
 	}
@@ -37,7 +37,7 @@ func TestRetiredNodeStartsOnlyAfterUndo(t *testing.T) {
 			t.Fatal(err)
 		}
 		(&Node{dir: e.Dir}).clearRemoval() // old voters have accepted the node while it stopped
-		_, err := Start(t.Context(), e)
+		_, err := startProgram(t.Context(), e)
 		if gone, isRemoved := errors.AsType[*RemovedError](err); !isRemoved || !gone.Recovered {
 			t.Fatalf("%s: the start returns %v", name, err)
 		}

@@ -60,7 +60,7 @@ children:
 		t.Errorf("the biller waits: %s; the process waits: %s", bill, web)
 	}
 
-	if err := l.node("n3").Register("biller", l.work(untilDone)); err != nil {
+	if err := l.node("n3").host.Functions.Register("biller", l.work(untilDone)); err != nil {
 		t.Fatal(err)
 	}
 	if on := l.runs("t/bill"); on != "n3" {

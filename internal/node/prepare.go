@@ -33,7 +33,7 @@ func Init(dir string, o Options) (Settings, error) {
 	if err != nil {
 		return old, err
 	}
-	ran, err := wasAccepted(dir)
+	ran, err := WasAccepted(dir)
 	switch {
 	case err != nil:
 		return old, err
@@ -155,7 +155,7 @@ var ErrOtherCluster = errors.New("use another --data")
 // canReuseDataDir reports whether Join can use a prepared data dir as it is. It returns an error if Join
 // can neither use nor rewrite the data dir.
 func (s Settings) canReuseDataDir(dir, addr string, t mux.Token, o Options) (bool, error) {
-	ran, err := wasAccepted(dir)
+	ran, err := WasAccepted(dir)
 	ran = ran || s.Worker() // the cluster already has a worker node's key
 	switch {
 	case err != nil:
@@ -170,8 +170,8 @@ func (s Settings) canReuseDataDir(dir, addr string, t mux.Token, o Options) (boo
 	return err == nil && has.Encode() == t.Encode() && slices.Contains(s.Seeds, seed) && s.checkOptionsMatch(o) == nil, nil
 }
 
-// wasAccepted reports whether the cluster has ever accepted the node in dir.
-func wasAccepted(dir string) (bool, error) {
+// WasAccepted reports whether the cluster has ever accepted the node in dir.
+func WasAccepted(dir string) (bool, error) {
 	last, err := readLastBoot(dir)
 	return last.seq > 0 && !last.notJoined, err
 }

@@ -40,8 +40,7 @@ type Options struct {
 	// Advertise is the IP or DNS name that other nodes use. The default is Bind or, if Bind is 0.0.0.0
 	// or ::, an address that is determined at each start.
 	Bind, Advertise string
-	// Profile is the set of timeouts: patient, lan, cloud, fast or wan. The default is patient. With Start, a node
-	// that joins gets the profile of its cluster.
+	// Profile is the set of timeouts: patient, lan, cloud, fast or wan. The default is patient.
 	Profile string
 	Labels  map[string]string
 	// CPU, in thousandths of a core, and Memory, in bytes, are what children can reserve. The default is

@@ -2,14 +2,13 @@ package node
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"time"
 
-	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/decide/profiles"
+	assembly "github.com/selfware/selfware/internal/node"
 )
 
 // An embedded node that joins without Options.Profile gets the profile of its cluster, as with the command join. But it must
@@ -21,50 +20,45 @@ const (
 	profilePollInterval = 100 * time.Millisecond
 )
 
-// joinCluster prepares the data dir of a node that joins. It reports whether the node's profile is only assumed.
-func (e *Embed) joinCluster(ctx context.Context) (isProfileAssumed bool, err error) {
-	s, err := Join(e.Dir, e.Join, e.Token, e.Options)
-	if err != nil || e.Profile != "" || s.Bootstrap || s.Worker() {
-		return false, err
+// prepareDataDir prepares the data dir. If the node's profile is only assumed, it returns a check that must run beside the node.
+func (e *Embed) prepareDataDir(ctx context.Context) (checkProfile func(context.Context) error, err error) {
+	o := assembly.Options(e.Options)
+	if e.Join == "" {
+		_, err = assembly.Init(e.Dir, o)
+		return nil, err
 	}
-	if isMember, err := wasAccepted(e.Dir); isMember || err != nil {
-		return false, err
+	s, err := assembly.Join(e.Dir, e.Join, e.Token, o)
+	if err != nil || e.Profile != "" || s.Bootstrap || s.Worker() {
+		return nil, err
+	}
+	if isMember, err := assembly.WasAccepted(e.Dir); isMember || err != nil {
+		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, profileWaitAtStart)
 	defer cancel()
-	o := e.Options
 	o.Profile = waitForClusterProfile(ctx, e.Dir, s)
 	if o.Profile == "" {
-		return true, nil
+		return func(ctx context.Context) error { return checkAssumedProfile(ctx, e.Dir, s) }, nil
 	}
-	_, err = Join(e.Dir, e.Join, e.Token, o)
-	return false, err
+	_, err = assembly.Join(e.Dir, e.Join, e.Token, o)
+	return nil, err
 }
 
 // checkAssumedProfile waits until the cluster names its profile, and returns an error if the node cannot join with its own.
 // It returns nil if ctx ends first.
-func (n *Node) checkAssumedProfile(ctx context.Context) error {
-	actual := gossip.Profile(waitForClusterProfile(ctx, n.dir, n.settings))
-	if actual == "" || profiles.Base(actual) == profiles.Base(n.settings.Profile) {
+func checkAssumedProfile(ctx context.Context, dir string, s assembly.Settings) error {
+	actual := gossip.Profile(waitForClusterProfile(ctx, dir, s))
+	if actual == "" || profiles.Base(actual) == profiles.Base(s.Profile) {
 		return nil
 	}
 	return fmt.Errorf("cannot join: the cluster did not answer when node %s started, and its profile is %s, not %s; start the node again",
-		n.settings.Name, actual, n.settings.Profile)
+		s.Name, actual, s.Profile)
 }
 
 // waitForClusterProfile asks the first seed for its profile until it answers. It returns "" if ctx ends first.
-func waitForClusterProfile(ctx context.Context, dir string, s Settings) string {
+func waitForClusterProfile(ctx context.Context, dir string, s assembly.Settings) string {
 	for ; ctx.Err() == nil; wait.Sleep(ctx, profilePollInterval) {
-		t, err := readToken(dir) // a running node may replace it
-		if err != nil {
-			continue
-		}
-		d := mux.Dialer{
-			Self:             mux.Identity{ClusterID: t.ClusterID, NodeID: "knock-" + rand.Text(), Key: t.Key},
-			HandshakeTimeout: profileWaitAtStart,
-			TLS:              new(mux.TLS),
-		}
-		if profile := d.AskProfile(ctx, addPortOffset(s.Seeds[0], 1)); profile != "" {
+		if profile := assembly.AskSeedForProfile(ctx, dir, s, profileWaitAtStart); profile != "" {
 			return profile
 		}
 	}

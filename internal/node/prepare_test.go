@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/gossip"
 )
 
 func tokenFor(cluster string) string {
@@ -172,14 +173,14 @@ func TestInterruptedPreparation(t *testing.T) {
 func TestNameTaken(t *testing.T) {
 	l := newLab(t, nil)
 	dir := t.TempDir()
-	e := Embed{Dir: dir, Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
-	n, err := Start(context.Background(), e)
+	e := program{Dir: dir, Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
+	n, err := startProgram(context.Background(), e)
 	if err != nil {
 		t.Fatal(err)
 	}
 	l.until("the nodes know each other", func() bool { return len(n.cluster.Members()) == 2 })
 	e.Name = "n2"
-	if _, err := Start(context.Background(), e); err == nil || !strings.Contains(err.Error(), "stop that one first") {
+	if _, err := startProgram(context.Background(), e); err == nil || !strings.Contains(err.Error(), "stop that one first") {
 		t.Errorf("changed while the node runs: %v", err)
 	}
 	if err := n.Close(); err != nil {
@@ -191,20 +192,20 @@ func TestNameTaken(t *testing.T) {
 			t.Errorf("it has %s, which would stay if the data dir is prepared anew (%v)", name, err)
 		}
 	}
-	if n, err = Start(context.Background(), e); err != nil {
+	if n, err = startProgram(context.Background(), e); err != nil {
 		t.Fatal(err)
 	}
 	l.nodes = append(l.nodes, n)
 	l.until("it has joined", func() bool { return len(l.alive()) == 2 })
-	l.until("its data dir says so", func() bool { in, _ := wasAccepted(dir); return in })
+	l.until("its data dir says so", func() bool { in, _ := WasAccepted(dir); return in })
 }
 
 // TestRemovedNodeStartedAgain: the program that holds it is told why it ends.
 func TestRemovedNodeStartedAgain(t *testing.T) {
 	l := newLab(t, nil)
-	e := Embed{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
+	e := program{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
 	for _, told := range []bool{false, true} {
-		n, err := Start(context.Background(), e)
+		n, err := startProgram(context.Background(), e)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -218,6 +219,22 @@ func TestRemovedNodeStartedAgain(t *testing.T) {
 		var removed *RemovedError
 		if err := n.Close(); errors.As(err, &removed) != told || told && removed.Member != l.door() {
 			t.Errorf("told: %v, got %v", told, err)
+		}
+	}
+}
+
+func TestOnlyNewClustersGetTheDefaultProfile(t *testing.T) {
+	dir := t.TempDir()
+	s, err := Init(dir, Options{Name: "n1"})
+	if err != nil || s.Profile != gossip.Patient {
+		t.Fatalf("a new cluster has the profile %q: %v", s.Profile, err)
+	}
+	for _, s.Profile = range []gossip.Profile{gossip.LAN, ""} {
+		if err := s.write(dir); err != nil {
+			t.Fatal(err)
+		}
+		if again, err := Init(dir, Options{Name: "n1"}); err != nil || again.Profile != gossip.LAN {
+			t.Errorf("the stored profile %q became %q: %v", s.Profile, again.Profile, err)
 		}
 	}
 }

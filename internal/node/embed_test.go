@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/process/functions"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/oldspec"
@@ -38,6 +39,33 @@ type lab struct {
 	fatal   []error
 	cables  map[string]*cable
 	onFatal func(error)
+}
+
+// program has the settings of a program that embeds a node.
+type program struct {
+	Dir string
+	Options
+	Join, Token string
+	Functions   map[string]cluster.Func
+	Fatal       func(error)
+	wrap        func(net.Conn) (net.Conn, error)
+}
+
+// startProgram prepares the data dir and starts the node.
+func startProgram(ctx context.Context, p program) (n *Node, err error) {
+	if p.Join == "" {
+		_, err = Init(p.Dir, p.Options)
+	} else {
+		_, err = Join(p.Dir, p.Join, p.Token, p.Options)
+	}
+	e := Embedding{Functions: new(functions.Registry), wrap: p.wrap}
+	for name, f := range p.Functions {
+		err = errors.Join(err, e.Functions.Register(name, f))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return Start(ctx, p.Dir, Config{Version: "embedded", Fatal: p.Fatal}, e)
 }
 
 // cable has all connections of a node with others.
@@ -115,7 +143,7 @@ func (l *lab) door() string {
 
 func (l *lab) start(name string, funcs map[string]cluster.Func) *Node {
 	l.t.Helper()
-	e := Embed{
+	e := program{
 		Dir:     filepath.Join(l.t.TempDir(), name),
 		Options: Options{Name: name, Profile: "fast", Bind: l.address()},
 		Join:    l.door(), Token: l.token, Functions: funcs,
@@ -131,7 +159,7 @@ func (l *lab) start(name string, funcs map[string]cluster.Func) *Node {
 	}
 	l.cables[name] = new(cable)
 	e.wrap = l.cables[name].wrap
-	n, err := Start(context.Background(), e)
+	n, err := startProgram(context.Background(), e)
 	if err != nil {
 		l.t.Fatal(err)
 	}
