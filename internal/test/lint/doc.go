@@ -22,6 +22,7 @@
 //   - optional interfaces: an interface of ours in a type assertion has a name
 //     and a compile-time check.
 //   - signatures: the functions of the packages for users name no internal type.
+//   - manual: each Go name that the pages about the Go library show is exported by a public package.
 //
 // # Guarantees
 //
