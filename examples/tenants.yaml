@@ -6,7 +6,7 @@
 # Then, in another terminal, with the --data flag that dev prints:
 #
 #   selfware-node instances add saas/tenants acme bolt --wait
-#   selfware-node logs saas/tenants/acme
+#   selfware-node exec saas/front -- sh -c 'socat -u UNIX:$TENANTS/acme -'
 #   selfware-node instances remove saas/tenants bolt
 
 name: saas
@@ -18,6 +18,13 @@ children:
       named: true
       max: 1000
       template:
-        run: [sh, -c, 'echo "serving $SELFWARE_INSTANCE"; exec sleep 1000']
+        run: [socat, -U, "TCP-LISTEN:$(PORT),bind=127.0.0.1,fork", "EXEC:echo hello from $(SELFWARE_INSTANCE)"]
+        ports: {hello: 7460}
         exclusive: true   # a customer's process never runs twice
         grace: 1s
+
+  # This child stands for your application. It reaches the customer acme at the Unix
+  # socket $TENANTS/acme. A container would connect to acme.tenants.saas.internal:7460.
+  - id: front
+    run: sleep infinity
+    uses: {TENANTS: tenants}

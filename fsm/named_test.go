@@ -178,3 +178,23 @@ func TestChangeOfNamesTouchesNoOtherInstance(t *testing.T) {
 		t.Errorf("got the changes %v, want %v", got, want)
 	}
 }
+
+func TestLimitOfNamedAddresses(t *testing.T) {
+	withPorts := func(count int) tree.Spec {
+		spec := namedTree(2000)
+		for i := range count {
+			spec.Children[0].Program.Ports = append(spec.Children[0].Program.Ports, tree.Port{Name: fmt.Sprint("p", i), At: 8000 + i})
+		}
+		return spec
+	}
+	h := newHarness(t, "n1")
+	h.must(raiseTo(MaxLevel), applyTree(withPorts(20)), addNames(manyNames(tree.MaxNamedAddresses/20)...))
+	for _, cmd := range []Command{addNames("more"), applyTree(withPorts(21))} {
+		if err := h.apply(cmd)[0].Err; err == nil || !strings.Contains(err.Error(), "the limit is 20000") {
+			t.Errorf("command of type %v: got %v", cmd.Type, err)
+		}
+	}
+	swap := addNames("more", "more", "shop-00001")
+	swap.Names.Remove = []string{"shop-00002"}
+	h.must(swap, applyTree(withPorts(20)))
+}

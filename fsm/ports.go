@@ -32,6 +32,11 @@ func (s *state) checkPortsFree(spec *tree.Spec, next specsByName) error {
 	if len(own)+len(others) > tree.MaxAddresses {
 		return refusalError("cluster.addresses", numberText(tree.MaxAddresses))
 	}
+	if count := s.countNamedAddresses(own); count > 0 {
+		if err := checkNamedAddresses(count + s.countNamedAddresses(others)); err != nil {
+			return err
+		}
+	}
 	numbers := make(tree.Numbers)
 	for _, a := range append(others, former...) {
 		numbers.Claim(&a)

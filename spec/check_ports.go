@@ -117,8 +117,13 @@ func (c *portChecker) checkPortVariables(parent string, d *draft) {
 func (c *portChecker) checkUseIsReachable(d *draft, p pair) {
 	use := d.program.Uses[p.key.text]
 	path, _, _ := strings.Cut(use, ":")
-	if a := tree.FindAddress(c.addressesByPath[path], use); a != nil && a.At == 0 && !d.program.HasOwnNetwork() {
+	switch a := tree.FindAddress(c.addressesByPath[path], use); {
+	case a == nil || d.program.HasOwnNetwork():
+	case a.At == 0:
 		c.addError(p.value, "add at to that port", "uses.%s: %s has no at, so only containers reach it", p.key.text, a.ID())
+	case a.IsOfPool() && (d.program.Container != nil || a.Protocol == tree.ProtocolUDP):
+		c.addError(p.value, "run this child from an image, without network: host",
+			"uses.%s: only containers with a network of their own, and programs without an image over TCP, reach the named pool %s", p.key.text, a.Path)
 	}
 }
 

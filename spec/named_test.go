@@ -13,7 +13,16 @@ func TestNamedPoolRefusesWhatMixesItsInstances(t *testing.T) {
 		{"restart_policy: {scope: supervisor},", "", "", "cannot have scope: supervisor"},
 		{"update: {order: start_first},", "", "", "named"},
 		{"", "rebalance: true", "", "cannot have rebalance"},
-		{"", "ports: {http: 8080}", "", "cannot have ports"},
+		{"", "ports: {http: 8080}", "{id: b, run: b, uses: {A: a}}", ""},
+		{"", "image: a, expose: true, ports: {dns: {listen: 53, protocol: udp}}", "{id: b, image: b, uses: {A: a}}", ""},
+		{"", "ports: {http: {at: 8080, publish: 80}}", "", "give them to a proxy"},
+		{"", "ports: {http: {at: 8080, url: 'https://a.example.com'}}", "", "give them to a proxy"},
+		{"", "ports: {http: {at: 8080, each: true}}", "", "cannot have each"},
+		{"", "ports: {http: {at: 8080, listen: 3000}}", "", "listen on $(PORT)"},
+		{"", "ports: {dns: {at: 53, protocol: udp}}", "{id: b, run: b, uses: {A: a}}", "reach the named pool"},
+		{"", "ports: {http: 8080}", "{id: b, image: b, network: host, uses: {A: a}}", "reach the named pool"},
+		{"", "", "{id: b.c, pool: {named: true, template: {run: b, ports: {http: 8080}}}}", "part of host names"},
+		{"", "", "{id: B, pool: {named: true, template: {run: b, ports: {http: 8080}}}}", "part of host names"},
 		{"", "restart_type: transient", "{id: b, run: b, starts_after: {a: finished}}", "cannot wait until the named pool"},
 	} {
 		file := fmt.Sprintf("name: saas\nchildren: [{id: a, pool: {named: true, %s template: {run: a, %s}}}, %s]", c.pool, c.template, c.sibling)

@@ -14,6 +14,21 @@ type Address struct {
 	// EachNode says that the address leads only to the instance on the client's node. Only Publish on a drained node
 	// leads to others.
 	EachNode bool `json:"each_node,omitempty"`
+	// Pool is the path of the named pool that has the port, if any. The address of such a pool leads nowhere. It stands
+	// for the addresses of its instances, which OfInstance returns.
+	Pool string `json:"pool,omitempty"`
+}
+
+// IsOfPool reports whether a belongs to a named pool, and not to one of its instances.
+func (a *Address) IsOfPool() bool { return a.Pool == a.Path && a.Pool != "" }
+
+// OfInstance returns the address that leads only to the named instance at path. It returns a itself unless a belongs to
+// the pool of that instance.
+func (a Address) OfInstance(path string) Address {
+	if name, isBelow := strings.CutPrefix(path, a.Path+"/"); a.IsOfPool() && isBelow && ValidInstanceName(name) {
+		a.Path = path
+	}
+	return a
 }
 
 // ID names the address: "shop/store:redis".
@@ -63,6 +78,10 @@ func appendAddresses(all []Address, parent string, children []ChildSpec) []Addre
 // exceeds MaxAddresses.
 func (c *ChildSpec) Addresses(path string) (all []Address) {
 	for _, p := range c.Program.Ports {
+		if c.IsNamedPool() {
+			all = append(all, Address{Path: path, Port: p, Pool: path})
+			continue
+		}
 		if !p.Each || !c.Many() {
 			all = append(all, Address{Path: path, Port: p, EachNode: c.EachNode})
 			continue

@@ -6,10 +6,11 @@ import (
 
 // PortAddress says where a port is reached.
 type PortAddress struct {
-	Name     string `json:"name"`
-	Address  string `json:"address" example:"127.0.0.1:6379" doc:"The same on every node"`
-	Publish  int    `json:"publish,omitempty" doc:"Port at the address of every node"`
-	Protocol string `json:"protocol" enum:"tcp,udp,both"`
+	Name       string `json:"name"`
+	Address    string `json:"address" example:"127.0.0.1:6379" doc:"The same on every node"`
+	Publish    int    `json:"publish,omitempty" doc:"Port at the address of every node"`
+	Protocol   string `json:"protocol" enum:"tcp,udp,both"`
+	HasSockets bool   `json:"has_sockets,omitempty" doc:"The port belongs to a named pool. Programs without an image reach each instance at a Unix socket with its name, in the folder that uses gives them"`
 }
 
 // Port is a port with the workers that serve it.

@@ -30,6 +30,7 @@ type address struct {
 	refused    refusal
 	// passesUnready is true if the hold of a port with OnceListening has ended, and its instances are still not ready.
 	passesUnready bool
+	instance      *link.NamedInstance // nil unless the address belongs to a named instance
 }
 
 // newQuestion returns a question for the port behind a. The caller holds relay.mu.
@@ -57,22 +58,13 @@ type refusal struct {
 // setAddresses replaces the addresses. The caller holds mu.
 func (r *relay) setAddresses(list []link.Address) {
 	former, paths := r.addresses, make(map[string]bool)
+	for _, in := range list {
+		paths[in.Path] = true
+	}
+	list = slices.DeleteFunc(slices.Clone(list), func(in link.Address) bool { return in.IsOfPool() }) // see updateNamed
 	r.addresses = make(map[string]*address, len(list))
 	for _, in := range list {
-		id := in.ID()
-		a := former[id]
-		delete(former, id)
-		if a == nil {
-			a = &address{id: id, queue: queue{lock: &r.mu}}
-		}
-		if !a.Wanted {
-			a.ctx, a.cancel = context.WithCancel(r.ctx)
-		}
-		a.Address = in
-		if !a.Wanted {
-			a.cancel()
-		}
-		r.addresses[id], paths[a.Path] = a, true
+		r.addresses[in.ID()] = r.adoptAddress(former, in)
 	}
 	for _, a := range former {
 		a.cancel()
@@ -82,6 +74,24 @@ func (r *relay) setAddresses(list []link.Address) {
 	r.updateLocalBackends()
 	r.setFrontends(list)
 	r.reportChanged.fire()
+}
+
+// adoptAddress takes the address for in out of former, or creates it, and brings it up to date. The caller holds mu.
+func (r *relay) adoptAddress(former map[string]*address, in link.Address) *address {
+	id := in.ID()
+	a := former[id]
+	delete(former, id)
+	if a == nil {
+		a = &address{id: id, queue: queue{lock: &r.mu}}
+	}
+	if !a.Wanted {
+		a.ctx, a.cancel = context.WithCancel(r.ctx)
+	}
+	a.Address = in
+	if !a.Wanted {
+		a.cancel()
+	}
+	return a
 }
 
 // updateLocalBackends sets address.local of every address from the runs on this node. The caller holds
@@ -114,22 +124,29 @@ const maxPredialedInstances = 8
 // mu.
 func (r *relay) setRoute(id string, route []link.Backend) {
 	a := r.addresses[id]
-	predials := len(route) <= maxPredialedInstances && (a == nil || !a.EachNode || r.isDrained())
-	for _, b := range route {
-		r.noteExclusiveRun(b.Path, fenceTokenOf(b))
-		if b.Node != r.node.ID && b.Gate != "" {
-			r.setPeerGate(b.Node, b.Gate, predials)
-		}
-	}
+	r.noteRoute(route, len(route) <= maxPredialedInstances && (a == nil || !a.EachNode || r.isDrained()))
 	if a != nil {
 		a.passesUnready = false
 		a.changed.fire()
 	}
 }
 
+// noteRoute records the runs and the gates in a route. The caller holds mu.
+func (r *relay) noteRoute(route []link.Backend, predials bool) {
+	for _, b := range route {
+		r.noteExclusiveRun(b.Path, fenceTokenOf(b))
+		if b.Node != r.node.ID && b.Gate != "" {
+			r.setPeerGate(b.Node, b.Gate, predials)
+		}
+	}
+}
+
 // backendsOf returns a copy of the route of an address, and marks the address as used. Until the leader
 // has sent a route, it returns the instances on this node. The caller holds mu.
 func (r *relay) backendsOf(a *address, q question) (route []link.Backend, complete bool) {
+	if a.instance != nil {
+		return slices.Clone(a.instance.Route), true
+	}
 	if !a.used {
 		a.used = true
 		r.reportChanged.fire()

@@ -73,6 +73,7 @@ func (r *relay) applyUpdate(u *Update) error {
 	for _, id := range slices.Sorted(maps.Keys(u.Ports.Routes)) {
 		r.setRoute(id, u.Ports.Routes[id])
 	}
+	r.updateNamed(u)
 	if u.Runs != nil {
 		r.setRuns(u.Runs.List)
 	}
@@ -141,7 +142,7 @@ func (r *relay) buildReport() Report {
 			out.Drained = append(out.Drained, x.Ref)
 		}
 	}
-	out.Faults = append(out.Faults, r.ipv6Faults()...)
+	out.Faults = append(out.Faults, slices.Concat(r.ipv6Faults(), r.named.faults)...)
 	out.Unreachable = slices.DeleteFunc(slices.Sorted(maps.Keys(r.watches)), func(id string) bool { return !r.isUnreachable(id) })
 	slices.Sort(out.Follow)
 	slices.SortFunc(out.Faults, func(a, b Fault) int { return cmp.Compare(a.Why, b.Why) })
@@ -163,5 +164,6 @@ func (r *relay) usageByAddress() map[string]Usage {
 		}
 		all[f.address.id] = u
 	}
+	r.named.addUsage(all)
 	return all
 }

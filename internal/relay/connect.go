@@ -292,7 +292,7 @@ func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 // connect to the program. It also returns false if load balancers should stop using this node.
 func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
-	a := r.addresses[addressID]
+	a := r.findAddress(addressID)
 	lacksSite := a != nil && a.HasURL && a.Publish == 0 && !r.servesURLsOf(a.id)
 	if a == nil || r.retired || a.UnhealthyWhenDrained && r.isDrained() || lacksSite {
 		r.mu.Unlock()

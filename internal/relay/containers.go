@@ -57,7 +57,7 @@ func (r *relay) setContainerView(view *netmap.RelayView) (needsOtherSockets bool
 	}
 	needsOtherSockets, s.view = !view.HasSameSockets(s.view), view
 	if s.names == nil {
-		s.names = nameserver.New("/etc/resolv.conf")
+		s.names = nameserver.New("/etc/resolv.conf", r.lookUpNamed)
 	}
 	s.names.SetDirectory(&view.Directory)
 	group := ""
@@ -116,7 +116,7 @@ const oneClientWait = 5 * time.Second
 func (r *relay) listenForOneClient(id string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	f := &frontend{binding: binding{network: "tcp"}, address: r.addresses[id]}
+	f := &frontend{binding: binding{network: "tcp"}, address: r.findAddress(id)}
 	if f.address == nil {
 		return ""
 	}

@@ -21,7 +21,7 @@ type Request struct {
 	// Usage asks for the usage of all addresses. Check names one address, and asks whether it is served.
 	Usage bool
 	Check string
-	// Open names an address without At. The relay accepts one TCP connection for it, at Usage.Listens.
+	// Open names an address without At, or of a named instance. The relay accepts one TCP connection for it, at Usage.Listens.
 	Open string
 	// Sites asks the proxy for URLs. Its answer is in Usage.Sites of the empty ID.
 	Sites *site.Query
@@ -95,6 +95,8 @@ type Update struct {
 	Services *Services
 	// Network has the router and the names of the node's containers.
 	Network *netmap.RelayView
+	// SocketDir has the folders with the Unix sockets of named instances. It is sent with addresses that need it.
+	SocketDir string
 	// Lease is the time until which exclusive runs may exchange data with clients. It never moves back.
 	Lease time.Duration
 	// Retire tells the relay to accept no more connections, and to exit when the last one has ended.

@@ -34,6 +34,7 @@ type relay struct {
 	services   *Services // nil on a node without containers
 	containers containerService
 	sites      siteService
+	named      namedService
 	addresses  map[string]*address // by ID
 	frontends  map[binding]*frontend
 	runs       map[string]*run       // by path
@@ -77,6 +78,7 @@ func Serve(ctx context.Context, cfg Config) error {
 	r := &relay{
 		cfg: cfg, addresses: make(map[string]*address), frontends: make(map[binding]*frontend), peers: make(map[string]*peer),
 		tunnels: make(map[*tunnel]string), table: make(route.Table), flows: make(map[*flow]bool), rng: rand.New(rand.NewPCG(cfg.Seed, 0)),
+		named: namedService{instances: make(map[string]*namedInstance)},
 	}
 	r.ctx, r.quit = context.WithCancelCause(ctx)
 	r.tls.SetKnown(r.lookUpNodeKey)
@@ -143,6 +145,7 @@ func (r *relay) maintainFrontends() {
 		r.reconcileFrontend(f)
 		f.dropIdleUDPClients(r.cfg.Clock())
 	}
+	r.maintainNamed()
 }
 
 // acquireConnSlot counts a new connection. It returns false if there are too many. The caller holds mu.
@@ -185,6 +188,7 @@ func (r *relay) retire() {
 		f.close()
 	}
 	clear(r.frontends)
+	r.named.closeSockets()
 	r.closeNameServer()
 	r.closeGate()
 	r.retireSites()

@@ -32,6 +32,9 @@ func Ports(w io.Writer, all []apitype.Port, s Style) {
 		t.addRow(textCell(p.Path+":"+p.Name), textCell(formatPortAddress(p.PortAddress)), published, textCell(p.Status), cellOrDash(formatBackendNodes(p)), open, held, textCell(describePortFaults(p)))
 	}
 	t.print(w, "")
+	if slices.ContainsFunc(all, func(p apitype.Port) bool { return p.HasSockets }) {
+		fmt.Fprintln(w, "\nhost names are for containers; other programs put the pool in `uses: {POOL: PATH}`, and connect to the Unix socket $POOL/NAME")
+	}
 }
 
 func formatPortAddress(p apitype.PortAddress) string {

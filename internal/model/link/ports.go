@@ -37,6 +37,8 @@ type Addresses struct {
 	List []Address `cbor:"list,omitempty"`
 	// Containers has the paths of the children with images, which need a service address even without ports.
 	Containers []string `cbor:"containers,omitempty"`
+	// NamedPools has the paths of the named pools with an image or with ports. Such a pool gets no service address.
+	NamedPools []string `cbor:"named_pools,omitempty"`
 }
 
 // Backend is a run behind an address. Gate is the host:port of the relay on its node, or empty if that
@@ -74,6 +76,8 @@ type PortsDown struct {
 	// Routes has the backends of the addresses that the node follows, by address ID.
 	Routes map[string][]Backend `cbor:"routes,omitempty"`
 	Absent *Absent              `cbor:"absent,omitempty"`
+	// Named is sent to all nodes.
+	Named NamedInstances `cbor:"named,omitzero"`
 	// Network is for nodes with containers.
 	Network netmap.News `cbor:"network,omitzero"`
 	// Sites is sent while an address has HasURL. Certificates has those that are new to the node, by the values of
@@ -90,6 +94,7 @@ func (d *PortsDown) Merge(later PortsDown) {
 	if later.Absent != nil {
 		d.Absent = later.Absent
 	}
+	d.Named.Merge(later.Named)
 	d.Network.Merge(later.Network)
 	for id, route := range later.Routes {
 		if d.Routes == nil {

@@ -14,7 +14,7 @@ import (
 // Access is what the `uses` of a container open in other trees. It is fixed when the container starts, like its variables, so
 // an update of either tree does not cut a running container off. The keeper stores it, so the field names must not change.
 type Access struct {
-	// Addresses has service addresses with their ports, such as 198.18.0.7:5432. It is sorted.
+	// Addresses has service addresses with their ports, such as 198.18.0.7:5432, and values of PoolDomain. It is sorted.
 	Addresses []string `json:",omitempty"`
 }
 
@@ -60,6 +60,10 @@ func (d *Directory) MayConnect(client netip.Addr, a *tree.Address, to netip.Addr
 	if c.Tree() == tree.TreeName(a.Path) {
 		return true
 	}
-	isUsed := c.Access != nil && slices.Contains(c.Access.Addresses, to.String())
-	return isUsed || slices.Contains(ChildrenOfOtherTrees(c.Tree(), c.Hosts), a.Path)
+	child, value := a.Path, to.String()
+	if a.Pool != "" {
+		child, value = a.Pool, PoolDomain(a)
+	}
+	isUsed := c.Access != nil && slices.Contains(c.Access.Addresses, value)
+	return isUsed || slices.Contains(ChildrenOfOtherTrees(c.Tree(), c.Hosts), child)
 }

@@ -112,7 +112,7 @@ func addToAddress(ip netip.Addr, n int) netip.Addr {
 // SourceFor returns the address that the container at own sees for a client of the relay.
 func SourceFor(client, own netip.Addr) netip.Addr {
 	switch {
-	case !client.IsValid(), client.IsLoopback(), client == own, client == Self, ServiceRange.Contains(client):
+	case !client.IsValid(), client.IsLoopback(), client == own, client == Self, ServiceRange.Contains(client), NamedRange.Contains(client):
 		return Gateway
 	case !client.Is4():
 		return IPv6Client

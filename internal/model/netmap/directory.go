@@ -35,8 +35,11 @@ type Directory struct {
 	Range netip.Prefix
 	// Services has the addresses in ServiceRange, by the path of the child.
 	Services map[string]netip.Addr
-	Local    []Container
-	Remote   []Instance
+	// NamedPools has the paths of the named pools. The address of one of their containers may go to another instance later,
+	// so no name leads to it.
+	NamedPools []string
+	Local      []Container
+	Remote     []Instance
 }
 
 // allInstances returns the containers that have an address, with those of this node first.
@@ -88,8 +91,14 @@ func ServiceName(servicePath string) string {
 }
 
 // ClientAddress returns the address at which clients reach a port. A port without At has only the name of its child.
+// For a named pool, it returns the pattern of the addresses at which containers reach its instances.
 func ClientAddress(a *tree.Address) string {
-	if a.At == 0 && a.Inside != 0 {
+	switch {
+	case a.IsOfPool():
+		return "NAME." + PoolDomain(a)
+	case a.Pool != "":
+		return path.Base(a.Path) + "." + PoolDomain(a)
+	case a.At == 0 && a.Inside != 0:
 		return ServiceName(a.Path) + a.HostPort()
 	}
 	return a.HostPort()

@@ -45,6 +45,9 @@ func NewNames(d *Directory) *Names {
 	for _, i := range instances {
 		name := HostName(i.Path, i.OfMany)
 		n.byAddr[i.Addr] = nameInTree{i.Tree(), name}
+		if slices.Contains(d.NamedPools, i.Child()) {
+			continue
+		}
 		if own := n.entryFor(name, i.Path); own.addrs == nil {
 			own.addrs = []netip.Addr{i.Addr}
 		}
@@ -118,5 +121,5 @@ func (n *Names) NameOf(client, addr netip.Addr) (name string, isOurs bool) {
 	if c, known := n.clients[client], n.byAddr[addr]; c != nil && known.tree == c.Tree() {
 		return known.name, true
 	}
-	return "", n.directory.Range.Contains(addr) || fixedRange.Contains(addr)
+	return "", n.directory.Range.Contains(addr) || fixedRange.Contains(addr) || NamedRange.Contains(addr)
 }

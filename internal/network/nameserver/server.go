@@ -17,13 +17,17 @@ const timeToLive = 5
 
 // Server is a dns.Handler.
 type Server struct {
-	names     atomic.Pointer[netmap.Names]
-	upstreams *upstreams
+	names       atomic.Pointer[netmap.Names]
+	upstreams   *upstreams
+	lookUpNamed LookUp
 }
 
+// LookUp is like netmap.Names.LookUp, for the instances of named pools.
+type LookUp func(client netip.Addr, name string) (addrs []netip.Addr, isOurs bool)
+
 // New returns a server that knows no names yet. resolvConf is the path of the machine's /etc/resolv.conf.
-func New(resolvConf string) *Server {
-	s := &Server{upstreams: newUpstreams(resolvConf)}
+func New(resolvConf string, lookUpNamed LookUp) *Server {
+	s := &Server{upstreams: newUpstreams(resolvConf), lookUpNamed: lookUpNamed}
 	s.SetDirectory(new(netmap.Directory))
 	return s
 }
@@ -81,7 +85,11 @@ func (s *Server) answerOwnName(client netip.Addr, query *dns.Msg) *dns.Msg {
 		}
 		return reply
 	}
-	addrs, isOurs := names.LookUp(client, strings.TrimSuffix(q.Name, "."))
+	name := strings.TrimSuffix(q.Name, ".")
+	addrs, isOurs := names.LookUp(client, name)
+	if !isOurs {
+		addrs, isOurs = s.lookUpNamed(client, name)
+	}
 	if !isOurs {
 		return nil
 	}

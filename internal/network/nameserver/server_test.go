@@ -36,7 +36,7 @@ func TestAnswers(t *testing.T) {
 	if err := os.WriteFile(resolvConf, []byte("nameserver 127.0.0.2\nnameserver 127.0.0.1\n"), 0o600); err != nil { // the first one refuses
 		t.Fatal(err)
 	}
-	s := New(resolvConf)
+	s := New(resolvConf, func(_ netip.Addr, name string) ([]netip.Addr, bool) { return nil, name == "gone.internal" })
 	_, s.upstreams.port, _ = net.SplitHostPort(upstream)
 	s.SetDirectory(&netmap.Directory{
 		Services: map[string]netip.Addr{"shop/db": netip.MustParseAddr("198.18.0.1")},
@@ -49,7 +49,7 @@ func TestAnswers(t *testing.T) {
 		want string // the data of the first record, or else the code
 	}{
 		{"DB.", dns.TypeA, "198.18.0.1"}, {"db.", dns.TypeAAAA, "NOERROR"}, {"tasks.db.", dns.TypeA, "NXDOMAIN"}, {"example.test.", dns.TypeA, "192.0.2.1"},
-		{"1.0.18.198.in-addr.arpa.", dns.TypePTR, "db."}, {"254.255.19.198.in-addr.arpa.", dns.TypePTR, "NXDOMAIN"},
+		{"gone.internal.", dns.TypeA, "NXDOMAIN"}, {"1.0.18.198.in-addr.arpa.", dns.TypePTR, "db."}, {"254.255.19.198.in-addr.arpa.", dns.TypePTR, "NXDOMAIN"},
 	} {
 		reply, err := dns.Exchange(new(dns.Msg).SetQuestion(c.name, c.kind), server)
 		if err != nil {

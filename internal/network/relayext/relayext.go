@@ -61,5 +61,20 @@ type RouterNetwork interface {
 	DialContainer(ctx context.Context, port sockets.Port, client netip.Addr) (net.Conn, error)
 }
 
+// SocketHost is a control.Machine that has a place for the Unix sockets of named instances.
+type SocketHost interface {
+	// SocketDir creates a folder that all programs of the node can enter, and that lasts as long as they do.
+	SocketDir() (string, error)
+}
+
+// SocketNetwork is a relay.Network that has Unix sockets.
+type SocketNetwork interface {
+	// ListenUnix creates a socket to which every account can connect. Closing the listener removes it.
+	ListenUnix(folder, name string) (net.Listener, error)
+	// PublishSockets makes new folders visible, in place of the folders of an earlier relay. So a client finds all sockets
+	// at any moment of an upgrade.
+	PublishSockets() error
+}
+
 // HasServiceAddress reports whether containers reach a port through the relay.
 func HasServiceAddress(a *link.Address) bool { return a.At != 0 || a.Inside != 0 && !a.Lingering }

@@ -66,6 +66,11 @@ func Adopt(namespace *os.File) (*Router, error) {
 			return err
 		}
 		r.id = lo.Attrs().Alias
+		if r.id != "" { // a router that version 0.8 has set up lacks this route
+			if err := r.makeLocal(netmap.NamedRange); err != nil {
+				return err
+			}
+		}
 		r.nft, err = nftables.New(nftables.AsLasting(), nftables.WithSockOptions(enlargeBuffers))
 		return err
 	})
@@ -109,15 +114,21 @@ func (r *Router) setUp() error {
 		r.links.LinkSetUp(lo),
 		r.links.LinkSetAlias(lo, r.id),
 		r.links.AddrAdd(lo, &netlink.Addr{IPNet: singleAddress(netmap.Gateway)}),
-		r.links.RouteAdd(&netlink.Route{
-			LinkIndex: loopbackIndex, Dst: IPNetOf(netmap.ServiceRange), Type: unix.RTN_LOCAL, Table: unix.RT_TABLE_LOCAL, Scope: netlink.SCOPE_HOST,
-		}),
+		r.makeLocal(netmap.ServiceRange),
+		r.makeLocal(netmap.NamedRange),
 		r.SetRange(netip.Prefix{}),
 	)
 	if err != nil {
 		return fmt.Errorf("cannot give the router its addresses: %w", err)
 	}
 	return r.addRules()
+}
+
+// makeLocal lets the relay listen on all addresses of a range.
+func (r *Router) makeLocal(p netip.Prefix) error {
+	return r.links.RouteReplace(&netlink.Route{
+		LinkIndex: loopbackIndex, Dst: IPNetOf(p), Type: unix.RTN_LOCAL, Table: unix.RT_TABLE_LOCAL, Scope: netlink.SCOPE_HOST,
+	})
 }
 
 // SetRange makes the addresses of containers unreachable, unless a container or the mesh has a route for them. The

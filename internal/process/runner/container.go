@@ -93,7 +93,7 @@ func (r *Runner) findContainerPlace() (oci.Place, error) {
 	if !can || r.keeper.cgroups == "" {
 		return oci.Place{}, errors.New("this node cannot run images")
 	}
-	memory, err := leftover.SecretsDir(r.keeper.marker)
+	memory, err := r.MemoryDir()
 	return oci.Place{Memory: filepath.Join(memory, "containers"), Disk: store.ContainersDir(), Cgroups: r.keeper.cgroups}, err
 }
 

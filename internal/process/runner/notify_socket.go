@@ -10,8 +10,6 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/selfware/selfware/internal/process/keeper/leftover"
 )
 
 // A NOTIFY_SOCKET normally has an abstract name (beginning with @), which works in a chroot and leaves
@@ -25,7 +23,7 @@ func (r *Runner) openNotifySocket(asFile bool) (fd int, name string, err error) 
 	random := strings.ToLower(rand.Text())
 	name = "@selfware/notify/" + random
 	if asFile {
-		name, err = leftover.SecretsDir(r.keeper.marker)
+		name, err = r.MemoryDir()
 		name = filepath.Join(name, "notify-"+random)
 	}
 	if err != nil {

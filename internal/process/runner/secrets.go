@@ -69,9 +69,12 @@ func nameInFile(word string) string {
 	return strings.Join(parts, "")
 }
 
+// MemoryDir returns the folder in memory that lasts as long as the keeper. All accounts may enter it, but not list it.
+func (r *Runner) MemoryDir() (string, error) { return leftover.SecretsDir(r.keeper.marker) }
+
 // secretsFolder returns the folder for the secrets of the process with this key.
 func (r *Runner) secretsFolder(key string) (string, error) {
-	dir, err := leftover.SecretsDir(r.keeper.marker)
+	dir, err := r.MemoryDir()
 	return filepath.Join(dir, hashKey(key)), err
 }
 

@@ -226,7 +226,7 @@ func (c *Controller) updateViewAndPlan() {
 	own := cmp.Or(c.known.Network.Mesh, &netmap.Mesh{Block: netmap.LocalBlock})
 	usable, ended := c.usableNetwork()
 	peers, remote := usable.Reachable()
-	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, Local: n.local, Remote: remote}
+	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, NamedPools: c.known.Addresses.NamedPools, Local: n.local, Remote: remote}
 	view.Version = uint64(time.Now().UnixNano()) // a relay outlives agents, so a counter would repeat
 	n.view, n.plannedBlock, n.isStale = view, own.Block, false
 	c.queueUpdate(func(s *session) { s.next.Network = view })
@@ -274,7 +274,7 @@ func (c *Controller) declaredPorts() (ports []router.Port) {
 	for i := range c.known.Addresses.List {
 		a := &c.known.Addresses.List[i]
 		ip, has := c.services[a.Path]
-		if !has || !relayext.HasServiceAddress(a) {
+		if !has || a.IsOfPool() || !relayext.HasServiceAddress(a) {
 			continue
 		}
 		for _, network := range a.Protocol.Networks() {

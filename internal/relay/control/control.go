@@ -54,7 +54,7 @@ type Config struct {
 	// node knows them without a leader.
 	Filter  Filter
 	Members func() []string
-	// Seed is for the choice of ports.
+	// Seed is for the choice of ports, and of the addresses of named instances.
 	Seed   uint64
 	Logger *slog.Logger
 }
@@ -85,6 +85,7 @@ type Controller struct {
 	defaultDrains  map[string]time.Duration // by tree
 	nextPort       uint64
 	services       netns.Services // nil until the node is asked to run a container
+	named          namedBook
 	network        containerNetwork
 	filter         filterState
 
@@ -106,7 +107,7 @@ func New(cfg Config) *Controller {
 	return &Controller{
 		cfg: cfg, changed: make(chan struct{}, 1), kick: make(chan struct{}, 1), known: link.PortsDown{Addresses: new(link.Addresses)},
 		follow: make(map[string]bool), runs: make(map[string]*run), sessions: make(map[int]*session), nextPort: cfg.Seed,
-		network: newContainerNetwork(cfg.Machine),
+		named: newNamedBook(), network: newContainerNetwork(cfg.Machine),
 	}
 }
 
@@ -123,7 +124,7 @@ func (c *Controller) Learn(d *link.Down) {
 	}
 	if d.Full && !c.fromLeader { // the leader would have sent any addresses by now
 		c.fromLeader = true
-		c.mergePorts(link.PortsDown{Addresses: new(link.Addresses)})
+		c.mergePorts(link.PortsDown{Addresses: new(link.Addresses), Named: link.NamedInstances{IsComplete: true}})
 	}
 	for i := range d.Orders {
 		if p := d.Orders[i].Program; p != nil {
@@ -138,6 +139,7 @@ func (c *Controller) Learn(d *link.Down) {
 // mergePorts merges news into the known state, and passes it on to the relays. The caller holds mu.
 func (c *Controller) mergePorts(news link.PortsDown) {
 	c.known.Merge(news)
+	c.named.forgetRemoved(news.Named)
 	c.queueUpdate(func(s *session) { s.next.Ports.Merge(news) })
 	if news.Network.Mesh != nil || news.Network.Neighbors != nil || news.Absent != nil {
 		c.network.isStale = true

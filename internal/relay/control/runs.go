@@ -110,7 +110,11 @@ func (c *Controller) addressVariables(p *tree.Program) (tree.Variables, error) {
 		if a.At == 0 && !p.HasOwnNetwork() {
 			return nil, fmt.Errorf("it uses %s, which only containers reach; add `at` to that port", a.ID())
 		}
-		values[name] = c.addressFor(p, a)
+		value, err := c.addressFor(p, a)
+		if err != nil {
+			return nil, err
+		}
+		values[name] = value
 	}
 	c.followUsedAddresses(p)
 	return values, nil

@@ -43,15 +43,19 @@ func (c *Controller) updateServices() {
 			paths = append(paths, a.Path)
 		}
 	}
+	paths = slices.DeleteFunc(paths, func(path string) bool { return slices.Contains(c.known.Addresses.NamedPools, path) })
 	c.network.isStale = true
 	c.services = c.services.For(c.node.Cluster, paths)
 	c.queueUpdate(func(s *session) { s.next.Services = &relay.Services{ByPath: c.services} })
 }
 
 // addressFor returns the address at which a program reaches a. The caller holds mu.
-func (c *Controller) addressFor(p *tree.Program, a *link.Address) string {
-	if ip, has := c.services[a.Path]; has && p.HasOwnNetwork() {
-		return netip.AddrPortFrom(ip, uint16(a.ServicePort())).String()
+func (c *Controller) addressFor(p *tree.Program, a *link.Address) (string, error) {
+	if a.IsOfPool() {
+		return c.poolVariable(p, a)
 	}
-	return a.HostPort()
+	if ip, has := c.services[a.Path]; has && p.HasOwnNetwork() {
+		return netip.AddrPortFrom(ip, uint16(a.ServicePort())).String(), nil
+	}
+	return a.HostPort(), nil
 }

@@ -104,6 +104,7 @@ func (c *Controller) nextUpdate(s *session) relay.Update {
 	s.next = relay.Update{}
 	u.Lease = c.lease
 	u.Retire = s.retired
+	c.addNamedAddresses(&u)
 	if u.Runs != nil {
 		for _, path := range slices.Sorted(maps.Keys(c.runs)) {
 			u.Runs.List = append(u.Runs.List, c.runs[path].Run)
@@ -149,6 +150,7 @@ func (c *Controller) onReport(s *session, r relay.Report) {
 // still lacks. The caller holds mu.
 func (c *Controller) restoreFromReport(r relay.Report) {
 	old := *r.Known
+	old.Named = c.restoreNamed(r)
 	if c.fromLeader || c.known.Addresses.Sum != "" {
 		old.Addresses = nil
 	}

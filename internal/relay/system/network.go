@@ -30,6 +30,7 @@ type network struct {
 	owners    map[sockets.Socket]string
 	router    openRouter
 	outside   outsideSource
+	folders   socketFolders
 }
 
 var _ relayext.ListenerInspector = (*network)(nil)

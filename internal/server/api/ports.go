@@ -49,7 +49,10 @@ func (s *Server) addPortRoutes() {
 }
 
 func portAddress(a *tree.Address) apitype.PortAddress {
-	return apitype.PortAddress{Name: a.Name, Address: netmap.ClientAddress(a), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp")}
+	return apitype.PortAddress{
+		Name: a.Name, Address: netmap.ClientAddress(a), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp"),
+		HasSockets: a.Pool != "" && netmap.SocketFolder(a) != "",
+	}
 }
 
 func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]apitype.Port], error) {
@@ -102,7 +105,7 @@ func (p *stateReader) eachAddress(visit func(*core.Tree, *tree.Address)) {
 }
 
 func (p *stateReader) portStatus(t *core.Tree, a *tree.Address, faults map[string][]apitype.Refusal) apitype.Port {
-	port := apitype.Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []apitype.PortBackend{}, Faults: faults[a.ID()]}
+	port := apitype.Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []apitype.PortBackend{}, Faults: faults[cmp.Or(a.Pool, a.Path)+":"+a.Name]}
 	backends, wanted := t.Backends(a.Path)
 	for _, b := range backends {
 		st, _ := t.Child(b.Path)
@@ -165,7 +168,7 @@ func (p *stateReader) addressesOf(path string) *[]apitype.PortAddress {
 	}
 	for _, a := range t.Addresses() {
 		if a.Serves(path) {
-			all = append(all, portAddress(&a))
+			all = append(all, portAddress(new(a.OfInstance(path))))
 		}
 	}
 	if all == nil {
@@ -185,7 +188,7 @@ func (p *stateReader) portsOf(t *core.Tree, path string) (all []apitype.Port) {
 	}
 	for _, a := range t.Addresses() {
 		if a.Serves(path) {
-			add(&a)
+			add(new(a.OfInstance(path)))
 		}
 	}
 	if program := t.Program(path); program != nil {
@@ -211,11 +214,17 @@ func (s *Server) getTargets(ctx context.Context, in *targetsInput) (*answer[[]Ta
 }
 
 // prometheusTargets returns the address as a target. If each node publishes its own instance, it returns
-// one target for each node instead.
+// one target for each node instead, and for a named pool one for each instance.
 func (p *stateReader) prometheusTargets(a *tree.Address, backends []tree.Backend) (all []Target) {
 	target := func(addr, path string) Target {
 		const meta = "__meta_selfware_"
 		return Target{[]string{addr}, map[string]string{"instance": path + ":" + a.Name, meta + "tree": tree.TreeName(path), meta + "path": path, meta + "port": a.Name}}
+	}
+	if a.IsOfPool() {
+		for _, b := range backends {
+			all = append(all, target(netmap.ClientAddress(new(a.OfInstance(b.Path))), b.Path))
+		}
+		return all
 	}
 	if !a.EachNode || a.Publish == 0 {
 		return []Target{target(netmap.ClientAddress(a), a.Path)}

@@ -60,14 +60,18 @@ func (s *Server) findAddress(portName string, prefer func(*link.Address) bool) (
 	if s.cfg.Relay == nil {
 		return nil, notFound("this node is embedded in a program, and serves no ports: ask another node")
 	}
-	all := s.cfg.Relay.Addresses()
-	for i := range all {
-		if a := &all[i]; a.Is(portName) && (found == nil || !prefer(found) && prefer(a)) {
-			found = a
+	child, _, _ := strings.Cut(portName, ":")
+	for _, a := range s.cfg.Relay.Addresses() {
+		a.Address = a.OfInstance(child)
+		if a.Is(portName) && (found == nil || !prefer(found) && prefer(&a)) {
+			found = &a
 		}
 	}
-	if found == nil {
+	switch {
+	case found == nil:
 		return nil, notFound("there is no port %.200q; `selfware-node ports` lists them", portName)
+	case found.IsOfPool():
+		return nil, badRequest("%s is a named pool; choose one of its instances, as in %[1]s/NAME", found.Path)
 	}
 	return found, nil
 }
@@ -142,8 +146,8 @@ func (s *Server) dialPort(ctx context.Context, portName string) (*net.TCPConn, e
 		return nil, err
 	}
 	var conn net.Conn
-	request := relay.Request{Usage: true}
-	if a.At == 0 {
+	request, isOnMachine := relay.Request{Usage: true}, a.At != 0 && a.Pool == ""
+	if !isOnMachine {
 		request = relay.Request{Open: a.ID()}
 	}
 	usage, failed := s.cfg.Relay.Ask(ctx, request)
@@ -152,7 +156,9 @@ func (s *Server) dialPort(ctx context.Context, portName string) (*net.TCPConn, e
 		err = errors.New("it is not supposed to be running; see `" + cmdline.Format("why", a.Path) + "`")
 	case failed != nil:
 		err = failed
-	case listens == "" || a.At != 0 && listens != a.HostPort(): // whoever listens there instead would mistake the caller for the user of this node
+	case listens == "" && a.Pool != "":
+		err = errors.New("its pool has no such name; `" + cmdline.Format("instances", "list", a.Pool) + "` lists the names")
+	case listens == "" || isOnMachine && listens != a.HostPort(): // whoever listens there instead would mistake the caller for the user of this node
 		err = errors.New("node " + s.cfg.Self.Name + " does not listen for it; see `selfware-node ports`")
 	default:
 		conn, err = new(net.Dialer).DialContext(ctx, "tcp", listens)

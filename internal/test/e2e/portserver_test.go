@@ -52,8 +52,10 @@ func init() {
 }
 
 // greeted connects to such a program, and returns its first line.
-func greeted(addr string) (conn net.Conn, line string, err error) {
-	if conn, err = net.Dial("tcp", addr); err != nil {
+func greeted(addr string) (conn net.Conn, line string, err error) { return greetedOver("tcp", addr) }
+
+func greetedOver(network, addr string) (conn net.Conn, line string, err error) {
+	if conn, err = net.Dial(network, addr); err != nil {
 		return nil, "", err
 	}
 	conn.SetDeadline(time.Now().Add(2 * time.Minute))
