@@ -59,6 +59,8 @@ func DescribeUnready(ch apitype.ChildStatus) string {
 		state, why = "not ready", ch.NotReady
 	case ch.Status == "running":
 		why = "it must stay ready for min_ready"
+	case ch.Status == "stopped" && why == "": // such as a new instance of a stopped pool
+		why = "it runs after `selfware-node start`"
 	}
 	return show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, state, why))
 }
