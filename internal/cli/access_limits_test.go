@@ -105,10 +105,11 @@ func TestAdviceForTheTokenOfAProject(t *testing.T) {
 	if warnings := p.followAdvice(t, p.expectWithInput(t, 2, "", "access add ci").err, admin+" --for 90d --print"); warnings != "" {
 		t.Errorf("a renewal has the warnings %q", warnings)
 	}
-	widened := p.expectWithInput(t, 0, "", "access add ci --role admin --print", "the tree shop, and now has the whole cluster", "now never expires")
+	widened := p.expectWithInput(t, 1, "", "access add ci --role admin --print", "nothing was changed", "access remove ci")
+	succeed(plan)
 	p.followAdvice(t, widened.err, admin+" --for 90d --print")
 	if text, code := p.runWithToken(t, "access list"); code != 0 || !strings.Contains(text, "shop") {
-		t.Errorf("the limit is not back: %s", text)
+		t.Errorf("the limit is gone: %s", text)
 	}
 
 	p.token = strings.TrimSpace(p.run(t, admin+" --for 2s --print"))
@@ -128,14 +129,11 @@ func TestAdviceAfterNarrowingAGrant(t *testing.T) {
 	t.Parallel()
 	p := &pipeline{live: startLive(t, nil)}
 	p.run(t, "access add ci --role admin --for 90d --print")
-	narrowed := p.expectWithInput(t, 0, "", "access add ci --role admin --tree shop --as www --print", "now never expires")
+	narrowed := p.expectWithInput(t, 1, "", "access add ci --role admin --tree shop --as www --print")
 	if warnings := p.followAdvice(t, narrowed.err, "access add ci --role admin --tree shop --as www --for 90d --print"); warnings != "" {
 		t.Errorf("the advice has the warnings %q", warnings)
 	}
-	moved := p.expectWithInput(t, 0, "", "access add ci --role admin --tree blog --as USER --print", "now has the tree blog", "USER is a placeholder")
-	if printedGrant.MatchString(moved.err) {
-		t.Errorf("no grant is within both trees, but the advice is\n%s", moved.err)
-	}
+	p.expectWithInput(t, 0, "", "access add ci --role admin --tree blog --as USER --for 90d --print", "now has the tree blog", "USER is a placeholder")
 }
 
 func TestLockNamesEverythingToChange(t *testing.T) {

@@ -34,7 +34,8 @@ func AccessCommand() *cli.Command {
 					"       view     see trees, nodes and events\n" +
 					"       operate  also read logs and tree files, and start, stop and move programs\n" +
 					"       admin    do everything\n\n" +
-					"   If NAME has access already, the command replaces it, and says which limits went away.",
+					"   If NAME has access already, the command replaces it. It is refused if it leaves out --tree, --as or\n" +
+					"   --for, and NAME has that limit. To drop a limit, first run `access remove`.",
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "role", Usage: "`ROLE` to give: view, operate or admin (required)"},
 					&cli.StringFlag{Name: "tree", Usage: "limit the access to this `TREE`"},

@@ -43,17 +43,11 @@ func adviseRenewingGrant(c *cli.Context, cl *client.Client) string {
 	return "\nTo renew the access of " + show.Clean(g.Name) + " with all its limits, run\n  " + show.Clean(grantterms.Terms(g.Renewal).Command(g.Name))
 }
 
-// warnOfLostLimits names the limits of a grant that its replacement does not have. Its advice is never wider than
-// either grant.
+// warnOfLostLimits names the limits of a grant that its replacement has widened. The node refuses a replacement that leaves
+// out a limit.
 func warnOfLostLimits(c *cli.Context, old apitype.GrantStatus, next apitype.Grant) {
-	terms := grantterms.Terms(old.Renewal)
-	lost := grantterms.ListLostLimits(terms, grantterms.Terms(next))
-	for _, clause := range lost {
+	for _, clause := range grantterms.ListLostLimits(grantterms.Terms(old.Renewal), grantterms.Terms(next)) {
 		fmt.Fprintf(c.App.ErrWriter, "warning: %s\n", show.Clean(old.Name+" "+clause))
-	}
-	narrowed, exists := grantterms.Intersect(terms, grantterms.Terms(next))
-	if len(lost) > 0 && exists {
-		fmt.Fprintf(c.App.ErrWriter, "If you did not mean that, run\n  %s\n", show.Clean(narrowed.Command(old.Name)))
 	}
 }
 

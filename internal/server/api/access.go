@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"encoding/pem"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/status/grantterms"
 )
 
@@ -146,6 +148,9 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[apity
 	if err := g.Validate(); err != nil {
 		return nil, badRequest("%v", err)
 	}
+	if err := s.checkLimitsAreKept(in.Name, grantterms.Terms(ask)); err != nil {
+		return nil, err
+	}
 	if err := s.checkFirstKeys(); err != nil {
 		return nil, err
 	}
@@ -157,6 +162,23 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[apity
 		out.Cluster, out.CA, out.Addresses = p.v.ClusterID(), p.caCertificatesPEM(), p.apiAddresses()
 	})
 	return &answer[apitype.Granted]{done.Index, out}, nil
+}
+
+// checkLimitsAreKept refuses terms that leave out a limit of the grant that they would replace.
+func (s *Server) checkLimitsAreKept(name string, next grantterms.Terms) error {
+	var grants []access.Grant
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+	i := slices.IndexFunc(grants, func(g access.Grant) bool { return g.Name == name })
+	if i < 0 {
+		return nil
+	}
+	limited := next.KeepLimits(grantterms.Of(grants[i]))
+	if limited == next {
+		return nil
+	}
+	return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf(
+		"%s has access with limits that this would drop, so nothing was changed; to keep them, run `%s`; to drop them, first run `%s`",
+		name, limited.Command(name), cmdline.Format("access remove", name)))
 }
 
 func (s *Server) revokeAccess(ctx context.Context, in *ungrantInput) (*answer[apitype.Done], error) {

@@ -116,3 +116,21 @@ func TestAdviceForACredentialInClearKeepsTheLimits(t *testing.T) {
 	ci := w.grant(access.Grant{Name: "ci", Role: access.View, Tree: "shop"})
 	wantWords(t, read(t, get(t, "GET", w.nodes[1].web.URL+"/v1/status", "", ci)), "`selfware-node access add ci --role view --tree shop --print`")
 }
+
+func TestGrantThatLeavesOutALimitIsRefused(t *testing.T) {
+	w := closedWorld(t, 2)
+	const limited = `{"role":"admin","tree":"shop","as":"www","hosts":"shop.test","for":"2160h","print":true}`
+	var granted apitype.Granted
+	if err := json.Unmarshal([]byte(read(t, w.nodes[0].getAsRoot(t, "PUT", "/v1/access/ci", limited))), &granted); err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range w.nodes {
+		wantWords(t, read(t, m.getAsRoot(t, "PUT", "/v1/access/ci", `{"role":"admin","print":true}`)),
+			"`selfware-node access add ci --role admin --tree shop --as www --url shop.test --for 90d --print`", "`selfware-node access remove ci`")
+	}
+	if code, body := w.nodes[0].tls(t)("GET", "/v1/login", "", bearer(granted.Credential)); code != 200 || !strings.Contains(body, "shop") {
+		t.Errorf("after the refusal, the token gets %d %s", code, body)
+	}
+	read(t, w.nodes[0].getAsRoot(t, "DELETE", "/v1/access/ci", ""))
+	wantWords(t, read(t, w.nodes[0].getAsRoot(t, "PUT", "/v1/access/ci", `{"role":"admin","print":true}`)), `"credential"`)
+}

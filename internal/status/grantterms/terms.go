@@ -95,6 +95,20 @@ func (t Terms) WithHosts(hosts ...string) Terms {
 	return t
 }
 
+// KeepLimits returns the terms with those limits of old for which they have no value. It returns the terms unchanged if they
+// leave out no limit. A limit with another value, such as a longer lifetime, is not left out.
+func (t Terms) KeepLimits(old Terms) Terms {
+	role, _ := access.ParseRole(t.Role) // a node has accepted the role
+	if t.Tree == "" && role == access.Admin {
+		t.Hosts = cmp.Or(t.Hosts, old.Hosts)
+	}
+	t.Tree, t.For = cmp.Or(t.Tree, old.Tree), cmp.Or(t.For, old.For)
+	if role >= access.Operate { // the role view starts no program
+		t.As = cmp.Or(t.As, old.As)
+	}
+	return t
+}
+
 func (t Terms) listHosts() []string {
 	return strings.FieldsFunc(strings.ToLower(t.Hosts), func(r rune) bool { return r == ',' })
 }

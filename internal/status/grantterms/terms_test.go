@@ -32,6 +32,20 @@ func TestCommandKeepsEveryLimit(t *testing.T) {
 	}
 }
 
+func TestKeepLimits(t *testing.T) {
+	token := Terms{Role: "admin", Tree: "shop", As: "www", Hosts: "shop.test", For: "2160h", Print: true}
+	for next, want := range map[Terms]string{
+		{Role: "admin", Print: true}:                          "--role admin --tree shop --as www --url shop.test --for 90d --print",
+		{Role: "operate", Tree: "shop", For: "1h"}:            "--role operate --tree shop --as www --for 1h",
+		{Role: "view"}:                                        "--role view --tree shop --for 90d",
+		{Role: "admin", Tree: "blog", As: "me", For: "4320h"}: "--role admin --tree blog --as me --for 180d",
+	} {
+		if got := next.KeepLimits(token).Command("ci"); got != "selfware-node access add ci "+want {
+			t.Errorf("%+v: got %q, want %q", next, got, want)
+		}
+	}
+}
+
 func TestListLostLimits(t *testing.T) {
 	token := Terms{Role: "admin", Tree: "shop", As: "www", Hosts: "*.shop.test", For: "2160h", Print: true}
 	login, address, account := Terms{Role: "view"}, Terms{Role: "view", From: "10.1.0.0/16"}, Terms{Role: "view", Local: true}
