@@ -19,14 +19,14 @@ import (
 // maxListedNodes limits how many nodes a refusal names.
 const maxListedNodes = 20
 
-// CheckPins returns an error if a tree file pins a child to nodes on which it would not start. A pin that the running tree has
+// checkPins returns an error if a tree file pins a child to nodes on which it would not start. A pin that the running tree has
 // already is accepted, so that a child whose node is gone does not block the deploys of the others.
-func CheckPins(v fsm.View, next *tree.Spec) error {
+func checkPins(v fsm.View, next *tree.Spec) error {
 	return checkEachPin(v, next, pinCheck.whyPinCannotHold)
 }
 
-// CheckPinsOfRollback returns an error if a rollback would pin a child again that has gone to another node without its pin.
-func CheckPinsOfRollback(v fsm.View, previous *tree.Spec) error {
+// checkPinsOfRollback returns an error if a rollback would pin a child again that has gone to another node without its pin.
+func checkPinsOfRollback(v fsm.View, previous *tree.Spec) error {
 	return checkEachPin(v, previous, func(p pinCheck) string {
 		if p.running != nil {
 			return ""
@@ -53,12 +53,20 @@ func checkEachPin(v fsm.View, next *tree.Spec, whyRefused func(pinCheck) string)
 }
 
 func visitPinned(parent string, children []tree.ChildSpec, visit func(path string, c *tree.ChildSpec)) {
-	for i := range children {
-		c, path := &children[i], parent+"/"+children[i].ID
+	visitWorkers(parent, children, func(path string, c *tree.ChildSpec) {
 		if c.IsPinned() {
 			visit(path, c)
 		}
-		visitPinned(path, c.Children, visit)
+	})
+}
+
+func visitWorkers(parent string, children []tree.ChildSpec, visit func(path string, c *tree.ChildSpec)) {
+	for i := range children {
+		c, path := &children[i], parent+"/"+children[i].ID
+		if c.Program != nil {
+			visit(path, c)
+		}
+		visitWorkers(path, c.Children, visit)
 	}
 }
 

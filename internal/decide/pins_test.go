@@ -26,12 +26,12 @@ func shopOf(children string) string {
 	return "edition: 2\nname: shop\nchildren: [" + strings.ReplaceAll(children, "PIN", "run: x, move_after: never, nodes") + "]\n"
 }
 
-// expectPins checks that CheckPins refuses the children with an error that has want, or accepts them if want is empty.
+// expectPins checks that CheckPlacement refuses the children with an error that has want, or accepts them if want is empty.
 func (c *testCluster) expectPins(children, want string) {
 	c.T.Helper()
 	next := c.applyCommand(shopOf(children)).Tree
 	c.M.View(func(v fsm.View) {
-		if err := CheckPins(v, next); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := CheckPlacement(v, next); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			c.T.Errorf("%s: got the error %v, want %q", children, err, want)
 		}
 	})
@@ -112,7 +112,7 @@ func TestRollbackDoesNotPinAChildOnAnotherNode(t *testing.T) {
 		}
 		c.applyFile(shopOf("{id: db, " + update + "}"))
 		c.M.View(func(v fsm.View) {
-			if err := CheckPinsOfRollback(v, pinned.Tree); (err != nil) != isRefused {
+			if err := CheckPlacementOfRollback(v, pinned.Tree); (err != nil) != isRefused {
 				t.Errorf("after an update to %s, the rollback gets %v", update, err)
 			}
 		})
@@ -296,7 +296,7 @@ func (w *volumeWorld) takeStepAroundPins(rng *rand.Rand) {
 	case n < 93:
 		cmd := w.applyCommand(shopOf(pick(rng, pinRevisions...)) + "update: {auto_revert: false}\n")
 		var refusal error
-		w.M.View(func(v fsm.View) { refusal = CheckPins(v, cmd.Tree) })
+		w.M.View(func(v fsm.View) { refusal = CheckPlacement(v, cmd.Tree) })
 		if refusal == nil {
 			_ = w.Try(cmd)
 		}

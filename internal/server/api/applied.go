@@ -88,7 +88,7 @@ func revisionCreatedAt(t *core.Tree, index uint64) (int, *core.Origin) {
 // submitRollback submits a command that rolls a tree back. Its answer names the revisions, if they are known.
 func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command, accepted string) (*answer[apitype.Done], error) {
 	if previous := s.revertTarget(tree.TreeName(cmd.Verb.Path), cmd.Verb.Version); previous != nil {
-		if err := s.checkPins(decide.CheckPinsOfRollback, previous); err != nil {
+		if err := s.checkPlacement(decide.CheckPlacementOfRollback, previous); err != nil {
 			return nil, err
 		}
 	}

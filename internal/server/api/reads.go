@@ -200,7 +200,7 @@ func (s *Server) predictRefusal(onlyTree string, next *tree.Spec, others map[str
 		return "refused: " + err.Error()
 	}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		if err := cmp.Or(v.Refusal(next, others), decide.CheckPins(v, next)); err != nil {
+		if err := cmp.Or(v.Refusal(next, others), decide.CheckPlacement(v, next)); err != nil {
 			refusal = namesFor(v, onlyTree).replaceIDs(hideCycle(onlyTree, err).Error())
 		}
 	})

@@ -46,7 +46,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 		if err := s.checkUnmarkedFile(in.Written, in.Body.Apply[i], &trees[i]); err != nil {
 			return nil, err
 		}
-		if err := s.checkPins(decide.CheckPins, &trees[i]); err != nil {
+		if err := s.checkPlacement(decide.CheckPlacement, &trees[i]); err != nil {
 			return nil, err
 		}
 		encrypted, err := s.encryptValuesToApply(ctx, &trees[i])
@@ -82,8 +82,8 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 	return done, nil
 }
 
-// checkPins refuses a tree file that pins a child to nodes on which it would not start.
-func (s *Server) checkPins(check func(fsm.View, *tree.Spec) error, next *tree.Spec) (err error) {
+// checkPlacement refuses a tree file that pins a child to nodes on which it would not start.
+func (s *Server) checkPlacement(check func(fsm.View, *tree.Spec) error, next *tree.Spec) (err error) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = check(v, next) })
 	return err
 }

@@ -145,7 +145,7 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 	if err := s.checkUnmarkedFile(in.Written, string(in.RawBody), &tree); err != nil {
 		return nil, err
 	}
-	if err := s.checkPins(decide.CheckPins, &tree); err != nil {
+	if err := s.checkPlacement(decide.CheckPlacement, &tree); err != nil {
 		return nil, err
 	}
 	encrypted, err := s.encryptValuesToApply(ctx, &tree)

@@ -1,0 +1,149 @@
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/placement"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file refuses a tree file whose placement keys rule out the node that a running worker cannot leave, because it has
+// volumes or move_after: never. The update would stop the worker, and nothing could take its place.
+
+// CheckPlacement returns an error if a tree file would keep a child from starting on the only nodes that it may use.
+func CheckPlacement(v fsm.View, next *tree.Spec) error {
+	return cmp.Or(checkPins(v, next), checkHomes(v, next))
+}
+
+// CheckPlacementOfRollback is like CheckPlacement, for a previous revision.
+func CheckPlacementOfRollback(v fsm.View, previous *tree.Spec) error {
+	return cmp.Or(checkPinsOfRollback(v, previous), checkHomes(v, previous))
+}
+
+// checkHomes follows the update in the order of the file. It assumes that a changed worker which is free to move makes way.
+func checkHomes(v fsm.View, next *tree.Spec) error {
+	t := v.Tree(next.Name)
+	if t == nil {
+		return nil
+	}
+	before, after := make(map[string]*tree.ChildSpec), make(map[string]*tree.ChildSpec)
+	var changed []string
+	visitWorkers(next.Name, t.Spec().Children, func(path string, c *tree.ChildSpec) { before[path] = c })
+	visitWorkers(next.Name, next.Children, func(path string, c *tree.ChildSpec) {
+		after[path] = c
+		if old := before[path]; old != nil && c.Job == nil && !c.EachNode && !reflect.DeepEqual(old.Placement, c.Placement) {
+			changed = append(changed, path)
+		}
+	})
+	if len(changed) == 0 {
+		return nil
+	}
+	nodes := newOccupancy(v)
+	staying := make(map[string][]tree.Request) // by the path in the file
+	for _, path := range slices.Sorted(maps.Keys(v.Where())) {
+		r, isOfTree := t.Asks(path)
+		switch child := cmp.Or(r.Kin, path); {
+		case !isOfTree:
+		case after[child] == nil || isSurplusInstance(r, after[child]):
+			nodes[v.Where()[path]].remove(r)
+		default:
+			staying[child] = append(staying[child], r)
+		}
+	}
+	for _, child := range changed {
+		for _, r := range staying[child] {
+			if why := whyHomeRefuses(v, nodes[v.Where()[r.Path]], r, after[child]); why != "" {
+				return fmt.Errorf("%w: %s", tree.ErrRefused, why)
+			}
+		}
+	}
+	return nil
+}
+
+// isSurplusInstance reports whether r is for an instance with a higher number than next has replicas.
+func isSurplusInstance(r tree.Request, next *tree.ChildSpec) bool {
+	number, err := strconv.Atoi(strings.TrimPrefix(r.Path, r.Kin+"/"))
+	return err == nil && next.Pool == nil && !next.IsNamedPool() && !next.EachNode && number > max(next.Replicas, 1)
+}
+
+// whyHomeRefuses gives the worker of r the placement of next, and says why it could then not start on its node. It returns ""
+// if the worker may go elsewhere, or if its present placement does not fit either.
+func whyHomeRefuses(v fsm.View, node *occupiedNode, r tree.Request, next *tree.ChildSpec) string {
+	node.remove(r)
+	keepsVolume := slices.ContainsFunc(next.Program.Volumes, func(own tree.Volume) bool {
+		return slices.ContainsFunc(v.Tree(tree.TreeName(r.Path)).Program(r.Path).Volumes, func(old tree.Volume) bool { return old.Name == own.Name })
+	})
+	if v.TieToVolumes(&r) != "" || !r.Stays || !keepsVolume && !next.Stays {
+		return ""
+	}
+	didFit := node.place(r).Node != ""
+	r.Placement = next.Placement
+	if result := node.place(r); didFit && result.Node == "" {
+		return fmt.Sprintf("%s would be stopped and could not start again: %s. %s", r.Path, result.Why, adviseMoving(v, r, node.ID))
+	}
+	node.add(r)
+	return ""
+}
+
+// adviseMoving names another node than home that fits the request.
+func adviseMoving(v fsm.View, r tree.Request, home string) string {
+	r.Stays, r.Volume, r.Last, r.Only = false, "", "", ""
+	others := withoutNodes(placementInput(v, v.Clock()), "is its home", func(id string) bool { return id == home })
+	target := placement.Place(r, others).Node
+	if target == "" {
+		return "No other node fits either; change the file, or add a node that fits and move the child there"
+	}
+	return "First run `" + cmdline.FormatWithFlags("move", []string{r.Path}, "--to="+v.Roster().Node(target).Name) + "`, and wait until it has moved"
+}
+
+// occupiedNode is one node with its workers. It counts as eligible, so that only placement keys rule it out.
+type occupiedNode struct {
+	placement.Node
+	where map[string]string
+	apart map[string][]string
+}
+
+// newOccupancy returns the nodes by their ids. It has an entry for each node of v.Where.
+func newOccupancy(v fsm.View) map[string]*occupiedNode {
+	known := make(map[string]placement.Node)
+	for _, n := range placementInput(v, v.Clock()).Nodes {
+		n.Eligible, n.Lacks = true, nil
+		known[n.ID] = n
+	}
+	nodes := make(map[string]*occupiedNode)
+	for path, id := range v.Where() { // order-free: maps are filled
+		if nodes[id] == nil {
+			nodes[id] = &occupiedNode{Node: known[id], where: make(map[string]string), apart: make(map[string][]string)}
+		}
+		nodes[id].where[path] = id
+		if others := v.Apart()[path]; others != nil {
+			nodes[id].apart[path] = others
+		}
+	}
+	return nodes
+}
+
+func (n *occupiedNode) place(r tree.Request) placement.Result {
+	return placement.Place(r, placement.Input{Nodes: []placement.Node{n.Node}, Where: n.where, ApartFrom: n.apart})
+}
+
+func (n *occupiedNode) add(r tree.Request) {
+	n.where[r.Path], n.apart[r.Path] = n.ID, r.Placement.ApartFrom
+	n.Used.CPU += r.Placement.CPU
+	n.Used.Memory += r.Placement.Memory
+}
+
+func (n *occupiedNode) remove(r tree.Request) {
+	delete(n.where, r.Path)
+	delete(n.apart, r.Path)
+	n.Used.CPU -= r.Placement.CPU
+	n.Used.Memory -= r.Placement.Memory
+}
