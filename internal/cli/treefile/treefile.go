@@ -121,6 +121,9 @@ func Read(c *cli.Context, file string) (tree tree.Spec, text string, err error) 
 	if err != nil {
 		return tree, string(data), err
 	}
+	if err := checkDatabasesRunOnce(tree); err != nil && c.Command.Name != "delete" {
+		return tree, string(data), fmt.Errorf("%s: %w", file, err)
+	}
 	if warning != "" {
 		warning = "warning: " + warning
 	}
