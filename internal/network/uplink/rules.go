@@ -21,6 +21,9 @@ type rule = nftable.Rule
 // statusDNAT is the kernel's IPS_DST_NAT.
 const statusDNAT = 1 << 5
 
+// destinationOffset is the position of the destination address in an IPv4 header.
+const destinationOffset = 16
+
 // buildChains returns the content of an uplink's table. opened has the interfaces that forward only for the nodes.
 // machine is the address to which netmap.Machine leads.
 func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []nftable.Chain {
@@ -31,6 +34,7 @@ func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []nft
 		slices.Concat(matchConnection(expr.CtKeySTATE, expr.CtStateBitESTABLISHED|expr.CtStateBitRELATED), accept),
 		slices.Concat(nftable.MatchName(expr.MetaKeyOIFNAME, uplink), drop),
 		slices.Concat(matchConnection(expr.CtKeySTATUS, statusDNAT), accept),
+		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), refuseLinkLocal()),
 	}
 	for _, link := range opened {
 		from := matchIndex(expr.MetaKeyIIF, link)
@@ -62,9 +66,24 @@ func clampSegmentSize() rule {
 	)
 }
 
+// refuseLinkLocal keeps containers from a cloud's metadata service, which hands out the machine's credentials. Some clouds have
+// their name server there too. The connection is refused and not dropped, because the libraries of clouds try that service
+// at their start. The nft command writes it like this:
+//
+//	ip daddr 169.254.0.0/16 th dport != 53 reject
+func refuseLinkLocal() rule {
+	const portOffset, portUnreachable = 2, 3
+	return rule{
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: destinationOffset, Len: 2},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{169, 254}},
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: portOffset, Len: 2},
+		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: []byte{0, 53}},
+		&expr.Reject{Type: unix.NFT_REJECT_ICMP_UNREACH, Code: portUnreachable},
+	}
+}
+
 // replaceDestination sends the connections for one IPv4 address to another.
 func replaceDestination(from, to netip.Addr) rule {
-	const destinationOffset = 16
 	return rule{
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: destinationOffset, Len: 4},
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: from.AsSlice()},

@@ -3,10 +3,12 @@
 package uplink_test
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/selfware/selfware/internal/model/netmap"
@@ -28,6 +30,29 @@ func TestFixedAddressLeadsToTheMachine(t *testing.T) {
 		l.check(u.Restore())
 		l.wantReachable(router, machine)
 		l.keepConnection(router, machine.address+":80")
+	})
+}
+
+func TestLinkLocalNeighbourIsReachableOnlyForDNS(t *testing.T) {
+	runInLab(t, func(l lab) {
+		neighbour := l.addNeighbour("local", "169.254.7.1", "169.254.7.2")
+		l.enterHost(neighbour, func() {
+			nameServer, err := net.Listen("tcp4", ":53")
+			l.check(err)
+			l.Cleanup(func() { nameServer.Close() })
+		})
+		router, _ := l.newRouter()
+		if _, err := l.dialHost(router, neighbour, poll.Deadline/4); !errors.Is(err, syscall.ECONNREFUSED) {
+			l.Errorf("a connection to the neighbour gives %v, want a refusal", err)
+		}
+		l.keepConnection(router, neighbour.address+":53")
+
+		machine := &host{address: "169.254.7.1"}
+		l.startServer(machine)
+		l.wantReachable(router, machine)
+		own, err := net.Dial("tcp4", fmt.Sprint(neighbour.address, ":", neighbour.port))
+		l.check(err)
+		own.Close()
 	})
 }
 

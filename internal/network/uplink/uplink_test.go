@@ -15,7 +15,6 @@ import (
 // TestCreateAndRemove: the router reaches what the machine reaches, nobody else gains anything, and nothing is left.
 func TestCreateAndRemove(t *testing.T) {
 	runInLab(t, func(l lab) {
-		linkLocal := l.addNeighbour("local", "169.254.7.1", "169.254.7.2")
 		l.runShell("echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind")
 		before := l.describeMachine()
 		l.check(uplink.RemoveLeftovers())
@@ -26,7 +25,6 @@ func TestCreateAndRemove(t *testing.T) {
 		if seen := l.wantReachable(router, l.left); seen != "192.0.2.1" {
 			l.Errorf("the neighbour sees the router as %s", seen)
 		}
-		l.wantReachable(router, linkLocal)
 		l.wantGuarded(router)
 		router.address = "198.19.0.2"
 		l.wantBlocked(l.left, router)
