@@ -183,7 +183,7 @@ func (s *state) advanceBackupRun(set BackupSet, job BackupJob, c *BackupChange) 
 	case c.Op == BackupBegin && run.Phase == BackupWaiting:
 		return s.beginCopying(set, job, c.Node)
 	case c.Op == BackupCopied && run.Phase == BackupCopying && c.Copy != nil:
-		s.recordCopies(run, *c.Copy)
+		s.recordCopies(set, run, *c.Copy)
 		if set.Settings.To != "" {
 			s.enterBackupPhase(job, run, BackupStoring)
 		} else {
@@ -236,12 +236,12 @@ func (s *state) beginCopying(set BackupSet, job BackupJob, node string) error {
 
 // recordCopies makes the copies of a run the backups of their volumes. The home's clock has given their instant, so it is
 // kept within the run by the leader's clock.
-func (s *state) recordCopies(run BackupRun, c BackupCopy) {
+func (s *state) recordCopies(set BackupSet, run BackupRun, c BackupCopy) {
 	c.Number, c.Node, c.NodeName = run.Number, run.To, s.nodeName(run.To)
 	c.At = min(max(c.At, run.Result.Started), tree.WallTime(s.wall))
 	for _, volume := range (View{s: s}).ExistingVolumes(run.Volumes) {
 		c.Volume, c.VolumeID = volume.Name, volume.ID
-		s.backups.putCopy(c)
+		s.backups.putCopy(c, s.sparesRegularCopy(set, run))
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 // maxBackupCopies leaves as much room for the backups of removed volumes as for those of existing volumes.
 const maxBackupCopies = 2 * MaxVolumes
 
-// BackupCopy is the latest backup of one volume, or an older one that a restore keeps. It belongs to the volume's ID, so it
+// BackupCopy is the latest backup of one volume, or an older one that a restore or a move keeps. It belongs to the volume's ID, so it
 // outlasts the volume, and a later volume with the same name gets a copy of its own.
 type BackupCopy struct {
 	Volume   string `cbor:"1,keyasint"`
@@ -140,9 +140,15 @@ func (t *backupTable) countVolumesWithCopies() int {
 	return len(slices.CompactFunc(slices.Clone(t.Copies), func(a, b BackupCopy) bool { return compareCopies(a, b) == 0 }))
 }
 
-// putCopy adds the latest copy of a volume. It replaces the previous copy, unless that is kept after a restore.
-func (t *backupTable) putCopy(c BackupCopy) {
-	isReplaced := func(old BackupCopy) bool { return compareCopies(old, c) == 0 && old.KeptUntil == 0 }
+// putCopy adds the latest copy of a volume. It replaces the previous copies, except those that are kept after a restore. If
+// sparesOldest is set, the oldest of the others stays too.
+func (t *backupTable) putCopy(c BackupCopy, sparesOldest bool) {
+	var spared BackupCopy
+	previous := t.copiesOfSameVolume(c)
+	if i := slices.IndexFunc(previous, func(old BackupCopy) bool { return old.KeptUntil == 0 }); i >= 0 && sparesOldest {
+		spared = previous[i]
+	}
+	isReplaced := func(old BackupCopy) bool { return compareCopies(old, c) == 0 && old.KeptUntil == 0 && old != spared }
 	t.Copies = slices.DeleteFunc(slices.Clone(t.Copies), isReplaced)
 	first, _ := slices.BinarySearchFunc(t.Copies, c, compareCopies)
 	t.Copies = slices.Insert(t.Copies, first+len(t.copiesOfSameVolume(c)), c)

@@ -58,7 +58,7 @@ const (
 	// restartTimeLevel brought Node.RestartedAt.
 	restartTimeLevel = 7
 
-	// previousBackupLevel keeps the last backup before a restore.
+	// previousBackupLevel keeps the last backup before a restore, a move or a drain.
 	previousBackupLevel = 8
 	// closedListenLevel closes the fixed ports of a tree when it is applied.
 	closedListenLevel = 8

@@ -65,7 +65,7 @@ func (s *Scheduler) dueBackupCommands(v fsm.View, now time.Duration, wall tree.W
 			cmds = append(cmds, steps[0])
 		case searches && v.CanAddBackupRun(job) && mayReplaceCopy(v, set, wall) && !restsAfterRestore(v, set, wall) && WouldReplaceBackup(v, now, set):
 			cmd := backupCommand(fsm.BackupChange{Op: fsm.BackupRequest, Path: set.Path})
-			cmd.By = "the cluster"
+			cmd.By = fsm.BackupByCluster
 			cmds = append(cmds, cmd)
 		}
 	}

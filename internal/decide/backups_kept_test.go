@@ -193,3 +193,26 @@ func TestLastBackupBeforeARestoreIsKept(t *testing.T) {
 	c.schedule()
 	c.expectCopies("shop/pg@n1 shop/wal@n1")
 }
+
+func TestMoveAndDrainKeepTheLastRegularBackup(t *testing.T) {
+	c := newBackedUpCluster(t)
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	good := c.copies()[0]
+	c.do(verbCommand("move", "shop/db", "n2"))
+	c.finishTransfers()
+	c.schedule()
+	c.complete("n1")
+	c.expectCopies("shop/pg@n2 shop/pg@n1 shop/wal@n2 shop/wal@n1")
+
+	c.drain(fsm.NodeRef{ID: "n1", On: true})
+	c.schedule()
+	c.complete("n3")
+	c.expectCopies("shop/pg@n2 shop/pg@n3 shop/wal@n2 shop/wal@n3")
+	if c.copies()[0] != good {
+		t.Errorf("the backup %+v has become %+v", good, c.copies()[0])
+	}
+
+	c.request(backupPath)
+	c.complete("n3")
+	c.expectCopies("shop/pg@n3 shop/wal@n3")
+}

@@ -299,9 +299,10 @@ func describeBackupsOn(v fsm.View, nameOrID string) string {
 	var replaced, others []string
 	for _, c := range v.BackupCopies() {
 		volume, _ := v.Volume(c.Volume)
+		latest, _ := v.BackupOf(volume)
 		switch _, hasSet := v.BackupSetOf(c.Volume); {
 		case c.Node != n.ID:
-		case hasSet && volume.ID == c.VolumeID && c.KeptUntil <= v.Clock():
+		case hasSet && c == latest && c.KeptUntil <= v.Clock():
 			replaced = append(replaced, c.Volume)
 		default:
 			others = append(others, c.Name())
