@@ -251,7 +251,11 @@ func (s *state) revertToVersion(t *core.Tree, v *Verb, by string) Result {
 	var kept []string
 	for _, old := range t.Versions() {
 		if old.Number == v.Version {
-			return s.checkAndApplyEdit(tree.Edit{Spec: old.Spec, By: fmt.Sprintf("%s (version %d again)", by, old.Number), Restores: old.Number})
+			spec, _, err := t.KeepProtections(old.Spec)
+			if err != nil {
+				return Result{Err: err}
+			}
+			return s.checkAndApplyEdit(tree.Edit{Spec: spec, By: fmt.Sprintf("%s (version %d again)", by, old.Number), Restores: old.Number})
 		}
 		kept = append(kept, strconv.Itoa(old.Number))
 	}

@@ -51,6 +51,8 @@ const (
 	failingLevel = 8
 	// retryMaxLevel lets a child that has ended stay down if an edit only changes a RetryMax.
 	retryMaxLevel = 8
+	// protectionLevel brought protections.go.
+	protectionLevel = 8
 )
 
 // oldRulesApply reports whether the tree is below the newest level.
@@ -92,6 +94,8 @@ func (env *stepEnv) oldRulesLackExtraRetries() bool { return env.level < servedL
 
 func (env *stepEnv) oldRulesLackFailing() bool      { return env.level < failingLevel }
 func (env *stepEnv) oldRulesStartForRetryMax() bool { return env.level < retryMaxLevel }
+
+func (env *stepEnv) oldRulesRollBackProtections() bool { return env.level < protectionLevel }
 
 // oldRulesBeganRollout is true at any level until such a rollout has ended or is replaced.
 func (up *updates) oldRulesBeganRollout() bool {

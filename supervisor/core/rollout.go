@@ -328,7 +328,12 @@ func (ur *updater) revertRollout(n *node, cause tree.Cause, why text) bool {
 		ur.haltCorrection(cause, why)
 		return false
 	}
-	r, base := ur.updates.rollout, *ur.updates.rollout.Base
+	r := ur.updates.rollout
+	base, _, err := ur.keepProtections(*r.Base)
+	if err != nil {
+		ur.updates.haltRollout(cause, newMessage("halted.stuck", why, message.Of(err)))
+		return false
+	}
 	base.After = ur.nodes.spec.After // After is not reverted: other trees may have come after this one since
 	sh := ur.pools.shapeForSpec(&base)
 	if err := ur.editor.validateEdit(base, sh); err != nil {

@@ -67,6 +67,9 @@ func (ur *updater) onRolloutCommand(in tree.Rollout) error {
 		}
 		ur.updates.resumeRollout(cause)
 	case tree.RolloutRevert:
+		if _, _, err := ur.keepProtections(*r.Base); err != nil {
+			return err
+		}
 		ur.revertRollout(nil, cause, cause.Because())
 	default:
 		return refusalError("verb", plainText(in.Verb))

@@ -16,7 +16,7 @@ func (l *comparer) addLostSites() {
 	before, after := l.Running.Routes(), l.Next.Routes()
 	for _, old := range before {
 		l.addLostAddress(old, after)
-		if now, isServed := findRoute(after, old.URL); isServed {
+		if now, isServed := site.FindRoute(after, old.URL); isServed {
 			l.addLostRestrictions(old.URL, old, now)
 			continue
 		}
@@ -32,7 +32,7 @@ func (l *comparer) addLostSites() {
 		}
 	}
 	for _, now := range after { // a longer path takes requests away from a restricted route
-		if old, wasServed := findRoute(before, now.URL); wasServed && now.RedirectTo == "" {
+		if old, wasServed := site.FindRoute(before, now.URL); wasServed && now.RedirectTo == "" {
 			l.addLostRestrictions(now.URL, old, now)
 		}
 	}
@@ -56,7 +56,7 @@ func (l *comparer) addLostAddress(old site.Route, after []site.Route) {
 		remedy = l.advice.AdviseSetting(l.workerOf(old), fmt.Sprintf("url: %q, redirect_from: %q", old.RedirectTo, old.Host))
 	}
 	answers := func(r site.Route) bool { return r.HasPath(old.Path) && (r.Secure || !old.Secure) }
-	switch ofHost := listRoutesOfHost(after, old.Host); {
+	switch ofHost := site.ListRoutesOfHost(after, old.Host); {
 	case len(ofHost) == 0:
 		l.risks.AddMild("the host name "+old.Host+" is no longer served", remedy)
 	case !slices.ContainsFunc(ofHost, answers):
@@ -109,22 +109,4 @@ func (l *comparer) workerOf(r site.Route) string {
 
 func limitsAddresses(r site.Route) bool {
 	return len(r.Allow) > 0 && !slices.Contains(r.Allow, "0.0.0.0/0")
-}
-
-// listRoutesOfHost returns the routes that name a host, or else the routes of its wildcard.
-func listRoutesOfHost(routes []site.Route, host string) []site.Route {
-	if !slices.ContainsFunc(routes, func(r site.Route) bool { return r.Host == host }) {
-		host = site.WildcardOf(host)
-	}
-	return slices.DeleteFunc(slices.Clone(routes), func(r site.Route) bool { return r.Host != host })
-}
-
-// findRoute returns the route that passes the requests for a URL to a worker.
-func findRoute(routes []site.Route, u site.URL) (found site.Route, ok bool) {
-	for _, r := range listRoutesOfHost(routes, u.Host) {
-		if r.RedirectTo == "" && r.HasPath(u.Path) && len(r.Path) >= len(found.Path) {
-			found = r
-		}
-	}
-	return found, found.Host != ""
 }

@@ -41,6 +41,42 @@ func (r *Route) Tree() string {
 	return name
 }
 
+// IsRestricted reports whether the route has allow or basic_auth.
+func (r *Route) IsRestricted() bool { return len(r.Allow) > 0 || r.BasicAuth != "" }
+
+// AllowsMore reports whether a value of Route.Allow has a network that is in none of the networks of another value. An empty
+// list allows everybody.
+func AllowsMore(allow, other []string) bool {
+	if len(allow) == 0 || len(other) == 0 {
+		return len(other) > 0
+	}
+	return slices.ContainsFunc(allow, func(text string) bool {
+		inner, _ := ParseNetwork(text) // a valid spec has only valid networks
+		return !slices.ContainsFunc(other, func(text string) bool {
+			outer, _ := ParseNetwork(text)
+			return outer.Bits() <= inner.Bits() && outer.Contains(inner.Addr())
+		})
+	})
+}
+
+// ListRoutesOfHost returns the routes that name a host, or else the routes of its wildcard.
+func ListRoutesOfHost(routes []Route, host string) []Route {
+	if !slices.ContainsFunc(routes, func(r Route) bool { return r.Host == host }) {
+		host = WildcardOf(host)
+	}
+	return slices.DeleteFunc(slices.Clone(routes), func(r Route) bool { return r.Host != host })
+}
+
+// FindRoute returns the route that passes the requests for a URL to a worker.
+func FindRoute(routes []Route, u URL) (found Route, ok bool) {
+	for _, r := range ListRoutesOfHost(routes, u.Host) {
+		if r.RedirectTo == "" && r.HasPath(u.Path) && len(r.Path) >= len(found.Path) {
+			found = r
+		}
+	}
+	return found, found.Host != ""
+}
+
 // CertificateNames returns the name of the certificate for each host with HTTPS. That is the name of a secret, or the host
 // itself if the cluster gets the certificate. If the routes of a host name several secrets, the first counts.
 func CertificateNames(routes []Route) map[string]string {

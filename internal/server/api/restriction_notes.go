@@ -21,22 +21,29 @@ func restrictionNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 
 // warningsOfRollback returns the warnings for a rollback that has not been submitted yet.
 func (s *Server) warningsOfRollback(verb *fsm.Verb) (note string) {
-	if target := s.revertTarget(tree.TreeName(verb.Path), verb.Version); target != nil {
-		s.cfg.Cluster.Machine().View(func(v fsm.View) {
-			warnings := applynote.Texts(slices.Concat(restrictionNotes(v, target), endedBackupNotes(v, target)))
-			note = strings.Join(append(warnings, keptRunNotes(v, target)...), "; ")
-		})
-	}
+	name := tree.TreeName(verb.Path)
+	old := s.revertTarget(name, verb.Version)
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		if old == nil || v.Tree(name) == nil {
+			return
+		}
+		target, kept, _ := v.Tree(name).KeepProtections(*old) // the state machine gives the refusal
+		warnings := applynote.Texts(slices.Concat(restrictionNotes(v, &target), endedBackupNotes(v, &target)))
+		if len(kept) > 0 {
+			warnings = append(warnings, "the rollback keeps the current "+strings.Join(kept[:min(len(kept), maxPortNotes)], ", ")+", which only an apply changes")
+		}
+		note = strings.Join(append(warnings, keptRunNotes(v, &target)...), "; ")
+	})
 	return note
 }
 
 func compareRestrictions(current, next []site.Route) (notes []applynote.Note) {
 	for _, was := range current {
-		if was.RedirectTo != "" || was.BasicAuth == "" && len(was.Allow) == 0 {
+		if was.RedirectTo != "" || !was.IsRestricted() {
 			continue
 		}
-		switch now := findRouteFor(next, was.URL); {
-		case now == nil || now.RedirectTo != "":
+		switch now, isServed := site.FindRoute(next, was.URL); {
+		case !isServed:
 		case was.BasicAuth != "" && now.BasicAuth == "":
 			notes = append(notes, applynote.Note{Code: applynote.URLOpened, Text: was.Key() + " no longer asks for a password"})
 		case len(was.Allow) > 0 && len(now.Allow) == 0:
@@ -51,14 +58,4 @@ func compareRestrictions(current, next []site.Route) (notes []applynote.Note) {
 		}
 	}
 	return notes[:min(len(notes), maxPortNotes)]
-}
-
-// findRouteFor returns the route of the same host that gets the requests for a URL, or nil.
-func findRouteFor(routes []site.Route, u site.URL) (found *site.Route) {
-	for i := range routes {
-		if r := &routes[i]; r.Host == u.Host && r.HasPath(u.Path) && (found == nil || len(r.Path) > len(found.Path)) {
-			found = r
-		}
-	}
-	return found
 }

@@ -47,11 +47,14 @@ func TestPasswordHoldsOnEveryNode(t *testing.T) {
 	c.upgradeAll()
 	expectPassword("new", "old")
 
-	const opened = "shop.test no longer asks for a password"
 	output, _ = c.tryApply(c.shop("1", 2, "url: http://shop.test"))
 	c.expectText(output, "shop.test loses its password", "nothing was applied")
 	expectPassword("new", "old")
-	c.expectText(c.do("apply", c.writeFile("tree.yaml", c.shop("1", 2, "url: http://shop.test")), "--wait", "--yes"), opened)
-	c.Apply(c.shop("1", 2, keys))
-	c.expectText(c.do("rollout", "revert", "shop"), opened)
+	c.do("apply", c.writeFile("tree.yaml", c.shop("1", 2, "url: http://shop.test")), "--wait", "--yes")
+	output, _ = c.tryApply(c.shop("broken", 2, keys))
+	c.expectText(output, "rolled back")
+	expectPassword("new", "old")
+	output, _ = c.try("", "rollout", "revert", "shop", "--to", "4")
+	c.expectText(output, "keeps the current basic_auth")
+	expectPassword("new", "old")
 }
