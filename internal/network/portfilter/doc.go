@@ -1,4 +1,5 @@
-// Package portfilter closes ports of a machine to all other machines, except the nodes of the cluster.
+// Package portfilter closes ports of a machine to all other machines, except the nodes of the cluster. A port with
+// [Port.IsLocal] is closed to those too, and to containers.
 //
 // Each node has an nftables table of its own, such as selfware_ports_4711, while it has ports to close. Package nftable
 // explains why that table survives agents and reloads of the firewall, and ends with the keeper. Package internal/relay/control
