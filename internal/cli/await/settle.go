@@ -102,6 +102,19 @@ func (change Change) chooseTimeout(c *cli.Context) time.Duration {
 	return max(c.Duration("timeout"), 2*change.StableFor, change.StartTime)
 }
 
+// newConfirmation returns show.Wait.Confirm. It adds to Change.Confirm that the ports of a new revision must work.
+func (change Change) newConfirmation(ctx context.Context, cl *client.Client, trees []string) func() error {
+	if change.Revisions == nil {
+		return change.Confirm
+	}
+	return func() error {
+		if err := checkPortsWork(ctx, cl, trees); err != nil || change.Confirm == nil {
+			return err
+		}
+		return change.Confirm()
+	}
+}
+
 // Settled waits until the trees have settled, for at most --timeout. Unless that flag is given,
 // the time begins again while a rolling update or the conversion of a volume advances.
 func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) error {
@@ -123,8 +136,8 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 	updates := newUpdateSteps(limit, change.Applied, func(ctx context.Context, name string) (tree.Spec, error) { return treefile.FetchRunning(ctx, cl, name) })
 	var quoted quotedRun
 	w := show.Wait{
-		W: c.App.Writer, Style: console.Style(), Index: change.Index, Events: newEventPoller(cl), Confirm: change.Confirm,
-		Stable: change.StableFor, StableAfterCrash: change.StableAfterCrash,
+		W: c.App.Writer, Style: console.Style(), Index: change.Index, Events: newEventPoller(cl),
+		Stable: change.StableFor, StableAfterCrash: change.StableAfterCrash, Confirm: change.newConfirmation(c.Context, cl, trees),
 		Tree: func(ctx context.Context, name string) (apitype.TreeStatus, error) {
 			t, err := cl.Tree(ctx, name)
 			if connect.IsNotFound(err) {
@@ -171,7 +184,7 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 	for _, name := range trees {
 		printCheckedAnswers(c.App.Writer, latest[name])
 	}
-	warnAboutPortFaults(c.Context, c.App.ErrWriter, cl, trees)
+	printPortFaults(c.App.ErrWriter, fetchFaultyPorts(c.Context, cl, trees))
 	return nil
 }
 
