@@ -123,8 +123,11 @@ func (b *Builder) WithStrategy(s Strategy) *Builder {
 }
 
 // WithRestartPolicy sets the restart limit and the back-off. MaxSeconds is a time.Duration, such as 60 *
-// time.Second; Build refuses less than 1 ms.
+// time.Second; Build refuses less than 1 ms. An exponential back-off without Max grows to 60 s, or stays at a longer Base.
 func (b *Builder) WithRestartPolicy(p RestartPolicy) *Builder {
+	if p.Backoff.Kind == Exponential && p.Backoff.Max == 0 {
+		p.Backoff.Max = max(p.Backoff.Base, tree.DefaultBackoffMax)
+	}
 	b.spec.RestartPolicy = p
 	return b
 }

@@ -209,8 +209,8 @@ func TestLogOfOddSettings(t *testing.T) {
 		"the same with a fixed wait": {tree.RestartPolicy{MaxRestarts: 100, MaxSeconds: time.Minute, Backoff: tree.Backoff{Kind: Fixed, Base: 5 * time.Second}},
 			"WARN t/a may restart 100 times in 1m but can never reach that limit, because it waits before each restart: " +
 				"5s + 5s + 5s + 5s + ... + 5s + 5s = 1m5s. If it always fails, it restarts forever; lower MaxRestarts, or raise MaxSeconds"},
-		"no maximum": {tree.RestartPolicy{MaxRestarts: 3, MaxSeconds: time.Minute, Backoff: tree.Backoff{Kind: Exponential, Base: time.Second}},
-			"WARN t: Backoff.Max is 0s, less than the Base of 1s: each restart comes after 0s, without a back-off; set Max to the longest wait, such as time.Minute"},
+		"a low maximum": {tree.RestartPolicy{MaxRestarts: 3, MaxSeconds: time.Minute, Backoff: tree.Backoff{Kind: Exponential, Base: 2 * time.Second, Max: time.Second}},
+			"WARN t: Backoff.Max is 1s, less than the Base of 2s: each restart comes after 1s, without a back-off; set Max to the longest wait, such as time.Minute"},
 		"no unit": {tree.RestartPolicy{MaxRestarts: 3, MaxSeconds: time.Minute, Backoff: tree.Backoff{Kind: Fixed, Base: 5}},
 			"WARN t: Backoff.Base is 5ns; if it is meant to be 5 seconds, write 5 * time.Second"},
 	} {
