@@ -53,6 +53,8 @@ const (
 	retryMaxLevel = 8
 	// protectionLevel brought protections.go.
 	protectionLevel = 8
+	// rerunLevel makes an update wait for a finished worker that it runs again.
+	rerunLevel = 8
 )
 
 // oldRulesApply reports whether the tree is below the newest level.
@@ -93,6 +95,7 @@ func (env *stepEnv) oldRulesLackStopOrder() bool    { return env.level < depende
 func (env *stepEnv) oldRulesLackExtraRetries() bool { return env.level < servedLevel }
 
 func (env *stepEnv) oldRulesLackFailing() bool      { return env.level < failingLevel }
+func (env *stepEnv) oldRulesLackReruns() bool       { return env.level < rerunLevel }
 func (env *stepEnv) oldRulesStartForRetryMax() bool { return env.level < retryMaxLevel }
 
 func (env *stepEnv) oldRulesRollBackProtections() bool { return env.level < protectionLevel }

@@ -156,6 +156,8 @@ type watch struct {
 	New    bool          `json:"new,omitempty"`
 	// Passed is the run whose answers the leader has found good.
 	Passed tree.Epoch `json:"passed,omitempty"`
+	// IsRerun is set if the child had finished when it got its turn.
+	IsRerun bool `json:"rerun,omitempty" level:"8"`
 	// OutlastsHalt is set only by old rules, while the child can still fail a halted update (old_rules_served.go).
 	OutlastsHalt bool `json:"outlasts_halt,omitempty" level:"7"`
 }

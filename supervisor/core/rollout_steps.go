@@ -49,7 +49,7 @@ func (ur *updater) startRollout(cause tree.Cause, wasFailed bool) {
 			n.watch = nil
 		}
 		if n.watch != nil {
-			n.watch = &watch{Since: ur.at.Time, New: n.watch.New}
+			n.watch = &watch{Since: ur.at.Time, New: n.watch.New, IsRerun: n.watch.IsRerun}
 		}
 	})
 	ur.updates.collectRolloutGroups()
@@ -82,8 +82,23 @@ func (ur *updater) startRollout(cause tree.Cause, wasFailed bool) {
 }
 
 // minReadyAt returns the time at which the serving worker n will have served for MinReady.
+//
+// A worker without ports that runs again after it had finished is probably a migration, so it gets until its Deadline to finish
+// or to fail. It passes if it still runs then, because a rollback would interrupt work that nobody has limited.
 func (n *node) minReadyAt(p tree.UpdatePolicy) time.Duration {
-	return n.life.servingSince() + p.MinReady
+	at := n.life.servingSince() + p.MinReady
+	if n.watch != nil && n.watch.IsRerun && n.canFinish() && len(n.spec.Program.Ports) == 0 {
+		return max(at, n.watch.Since+p.Deadline)
+	}
+	return at
+}
+
+// isRerun returns watch.IsRerun for the worker n, which is getting its turn.
+func (ur *updater) isRerun(n *node) bool {
+	if ur.oldRulesLackReruns() {
+		return false
+	}
+	return n.life.hasFinished()
 }
 
 // hasRunMinReady reports whether n has been up and ready for at least MinReady.
@@ -260,7 +275,7 @@ func (ur *updater) updateChild(w *rolloutGroup, index int) {
 		r.Done += counts
 		return
 	}
-	n.watch = &watch{Since: ur.at.Time, New: ur.trials.holdsUpNobody(n)}
+	n.watch = &watch{Since: ur.at.Time, New: ur.trials.holdsUpNobody(n), IsRerun: ur.isRerun(n)}
 	if counts > 0 && !ur.startOrder.mustFinish(n) && !n.watch.New { // a migration is no canary
 		ur.updates.countCanary(w)
 	}

@@ -149,7 +149,7 @@ func (up *updates) resumeRollout(cause tree.Cause) {
 	r.Phase, r.Why, r.Paused, r.StalledUntil = tree.RolloutUpdating, "", "", 0
 	for _, w := range up.groups {
 		for _, n := range w.updating {
-			n.watch = &watch{Since: up.at.Time, New: n.watch.New}
+			n.watch = &watch{Since: up.at.Time, New: n.watch.New, IsRerun: n.watch.IsRerun}
 			up.changes.invalidateDigest(n)
 		}
 	}
