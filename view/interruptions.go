@@ -48,14 +48,15 @@ func (w *treeWalk) checkInterruptions(c core.Inspected, in supervisorScope) *fin
 }
 
 // listLostRuns returns the decisions with which a lost node or lease has ended a run that was up, newest first. A node
-// that was stopped or removed on purpose does not count.
+// that was stopped or removed on purpose does not count, and neither does a restore of the cluster's state.
 func (w *treeWalk) listLostRuns(c core.Inspected, in supervisorScope) (losses []tree.Decision) {
 	from := max(in.reset, w.lastDecision(c, tree.VerdictReset).Time, w.now-forgottenAfter)
 	wasUp, planned := false, 0
+	var upGeneration uint64
 	for _, d := range w.decisionHistory(c) {
 		switch d.Verdict {
 		case tree.VerdictUp:
-			wasUp, planned = true, 0
+			wasUp, planned, upGeneration = true, 0, d.Generation
 		case tree.VerdictWait: // an exclusive or kept run ends later, with another reason
 			if d.Cause.Kind == tree.CauseNodeLost && textutil.IsStoredReasonPlanned(d.Cause.Detail) {
 				planned = d.Times()
@@ -65,7 +66,9 @@ func (w *treeWalk) listLostRuns(c core.Inspected, in supervisorScope) (losses []
 				d.Count, d.First = 0, 0
 			}
 			isOwnLoss := d.Cause.Kind == tree.CauseNodeLost && d.Cause.Path == d.Node
-			isRestore := message.Text(d.Cause.Detail).ID() == "kept.volume-gone"
+			// A restored state begins a generation with a quarantine, in which all leases run out.
+			isQuarantined := d.Generation > upGeneration && d.Time <= w.v.Quarantine()+waitTolerance
+			isRestore := isQuarantined || message.Text(d.Cause.Detail).ID() == "kept.volume-gone"
 			isPlanned := textutil.IsStoredReasonPlanned(d.Cause.Detail)
 			if wasUp && isOwnLoss && !isPlanned && !isRestore && d.Time > from {
 				losses = dropLastLosses(append(losses, d), planned)

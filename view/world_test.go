@@ -117,6 +117,12 @@ func (w *world) do(lines ...string) (printed []string) {
 			}
 		case "recover":
 			w.M.Raise(0)
+		case "restore":
+			state, err := w.M.Snapshot()
+			w.must(err)
+			state, err = w.M.Successor(fsm.Resealed{}, "", state, w.Clock, 5*time.Second)
+			w.must(err)
+			w.must(w.M.Restore(state))
 		case "restore-elsewhere":
 			w.restoreElsewhere()
 		default:
