@@ -124,8 +124,9 @@ func (w *treeWalk) firstRetryTime(c core.Inspected, gaveUp func(tree.Decision) b
 func isRetry(d tree.Decision, retryAfter time.Duration) bool {
 	counted := d.After.Used > d.Before.Used
 	waitsAtLimit := d.Delay > 0 && (d.Before.Spent() || d.Delay >= retryAfter)
-	followsEarlyRetry := strings.Contains(d.Sentence, string(message.New("exhausted.early"))) // its delay may be short
-	return isCrash(d) && d.Verdict != tree.VerdictEscalate && !counted && (waitsAtLimit || followsEarlyRetry)
+	// After a failed retry, the restart window may be empty, and the delay may be shorter than retryAfter.
+	followsRetry := strings.Contains(d.Sentence, string(message.New("exhausted.early"))) || strings.Contains(d.Sentence, string(message.New("exhausted.again")))
+	return isCrash(d) && d.Verdict != tree.VerdictEscalate && !counted && (waitsAtLimit || followsRetry)
 }
 
 // isStillFailing reports whether a worker has not recovered since the decision gaveUp, which was about
