@@ -3,6 +3,9 @@ package apply
 import (
 	"context"
 	"fmt"
+	"maps"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -57,7 +60,7 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	if err := checkIfMatchHasOneTree(c, names); err != nil {
 		return err
 	}
-	if err := checkAreTreeNames(names); err != nil {
+	if err := checkAreTreeNames(c.Context, cl, names); err != nil {
 		return err
 	}
 	if c.Bool("purge") {
@@ -115,15 +118,41 @@ func waitUntilTreesDeleted(c *cli.Context, cl *client.Client, names []string) er
 }
 
 // checkAreTreeNames refuses the path of a child, and says what to use instead.
-func checkAreTreeNames(names []string) error {
+func checkAreTreeNames(ctx context.Context, cl *client.Client, names []string) error {
 	for _, name := range names {
 		treeName, child, _ := strings.Cut(name, "/")
 		if treeName != "" && child != "" {
-			return fmt.Errorf("cannot delete %s: delete takes a whole tree, not a child\n`%s` stops the child, and `%s` restarts it\nto remove the child, take it out of the tree file and apply the file",
-				show.Clean(name), show.Clean(cmdline.Format("stop", name)), show.Clean(cmdline.Format("restart", name)))
+			return fmt.Errorf("cannot delete %s: delete takes a whole tree, not a child\n`%s` stops the child, and `%s` restarts it\n%s",
+				show.Clean(name), show.Clean(cmdline.Format("stop", name)), show.Clean(cmdline.Format("restart", name)), adviseRemoval(ctx, cl, name))
 		}
 	}
 	return nil
+}
+
+// adviseRemoval says how to remove a child from its tree.
+func adviseRemoval(ctx context.Context, cl *client.Client, child string) string {
+	ctx, cancel := context.WithTimeout(ctx, connect.PreviewTimeout)
+	defer cancel()
+	pool, name := path.Dir(path.Clean(child)), path.Base(child)
+	if _, err := cl.Instances(ctx, pool); err == nil {
+		return "to remove the instance, run `" + show.Clean(cmdline.Format("instances remove", pool, name)) + "`"
+	}
+	return "to remove the child, take it out of the tree file and apply the file"
+}
+
+// warnOfDeletedNames returns a line for each named pool of a tree that has names.
+func warnOfDeletedNames(t apitype.TreeStatus) (lines string) {
+	counts := make(map[string]int)
+	for _, ch := range t.Children {
+		if ch.Named {
+			counts[path.Dir(ch.Path)]++
+		}
+	}
+	for _, pool := range slices.Sorted(maps.Keys(counts)) {
+		lines += show.Clean(fmt.Sprintf("%s loses its %s, which the next apply does not bring back. Save the list first with `%s`.",
+			pool, textutil.Count(counts[pool], "name", "names"), cmdline.Format("instances list", pool))) + "\n"
+	}
+	return lines
 }
 
 // confirmDelete tells a person what will stop, and asks for confirmation.
@@ -131,19 +160,20 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 	if !console.ShouldPrompt(c) {
 		return nil
 	}
-	running := 0
+	running, warnings := 0, ""
 	for _, name := range names {
 		t, err := cl.Tree(c.Context, name)
 		if err != nil {
 			return err
 		}
+		warnings += warnOfDeletedNames(t)
 		for _, ch := range t.Children {
 			if await.IsRunningWorker(ch) {
 				running++
 			}
 		}
 	}
-	return console.Confirm(c, fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
+	return console.Confirm(c, warnings+fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
 }
 
 // waitUntilTreeDeleted waits until a tree that is being deleted is gone. timeout is the limit that ctx has.

@@ -40,10 +40,12 @@ func (d treeData) covers(other treeData) bool {
 func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 	var existing []string
 	var notFound error
+	var warnings string
 	for _, name := range names {
-		switch _, err := cl.Tree(c.Context, name); {
+		switch t, err := cl.Tree(c.Context, name); {
 		case err == nil:
 			existing = append(existing, name)
+			warnings += warnOfDeletedNames(t)
 		case connect.IsNotFound(err) && !c.IsSet("if-match"):
 			notFound = err
 		default:
@@ -62,6 +64,7 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 		listOutput = c.App.Writer
 	}
 	printPurgeList(listOutput, names, existing, listed)
+	fmt.Fprint(listOutput, warnings)
 	volumes.WarnOfLostHomes(c, cl, listVolumeNames(listed)...)
 	if err := console.Confirm(c, "Continue?"); err != nil {
 		return err

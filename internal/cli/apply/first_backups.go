@@ -7,6 +7,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
@@ -14,6 +15,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/cli/volumes"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/model/repoaddress"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -24,7 +26,8 @@ const maxFirstBackups = 10
 
 // addedBackup is the key backup of a child whose volumes had no backup before, or not in that repository.
 type addedBackup struct {
-	child string
+	child       string
+	isNamedPool bool
 	// mayHaveEarlierData is set if a volume is new, so that the repository may have the data that it should get.
 	mayHaveEarlierData bool
 }
@@ -57,7 +60,7 @@ func compareBackups(previous, next tree.Spec, children []string) (added []addedB
 			isNew = isNew || !existed
 		}
 		if isAdded {
-			added = append(added, addedBackup{child: path, mayHaveEarlierData: isNew && child.Backup.To != ""})
+			added = append(added, addedBackup{child: path, isNamedPool: child.IsNamedPool(), mayHaveEarlierData: isNew && child.Backup.To != ""})
 		}
 	}
 	return added
@@ -82,16 +85,15 @@ func printFirstBackups(c *cli.Context, cl *client.Client, trees []string, added 
 	defer cancel()
 	list, _ := cl.Backups(ctx, "", true) // the deploy does not depend on this advice
 	var lines []string
-	for _, job := range list.Jobs {
-		i := slices.IndexFunc(added, func(b addedBackup) bool { return paths.IsWithin(job.Path, b.child) })
-		if i < 0 || volumes.HasProblemOfKind(problems, job, view.EarlierBackup) {
+	for _, b := range added {
+		jobs := slices.DeleteFunc(slices.Clone(list.Jobs), func(job apitype.BackupJob) bool { return !paths.IsWithin(job.Path, b.child) })
+		if b.isNamedPool && len(jobs) > 1 {
+			lines = append(lines, b.advise(volumestatus.FormatBackupOfPool(b.child), jobs, problems, isSearched)...)
 			continue
 		}
-		line := "to make the first backup now: " + cmdline.Format("run-job", job.Path)
-		if added[i].mayHaveEarlierData && (!isSearched || volumes.HasProblemOfKind(problems, job, view.RepositoryUnread)) {
-			line = "unless you want to restore earlier data from the repository, make the first backup now: " + cmdline.Format("run-job", job.Path)
+		for i, job := range jobs {
+			lines = append(lines, b.advise(cmdline.Format("run-job", job.Path), jobs[i:i+1], problems, isSearched)...)
 		}
-		lines = append(lines, show.Clean(line))
 	}
 	if more := len(lines) - maxFirstBackups; more > 0 {
 		lines = append(lines[:maxFirstBackups], fmt.Sprintf("… and %d more, which `selfware-node volumes backups` lists", more))
@@ -99,4 +101,18 @@ func printFirstBackups(c *cli.Context, cl *client.Client, trees []string, added 
 	for _, line := range lines {
 		fmt.Fprintln(c.App.Writer, line)
 	}
+}
+
+// advise returns the line that offers a command which runs the jobs, or no line if one of them has earlier data to restore.
+func (b addedBackup) advise(command string, jobs []apitype.BackupJob, problems []view.Problem, isSearched bool) []string {
+	hasProblem := func(kind view.Kind) bool {
+		return slices.ContainsFunc(jobs, func(job apitype.BackupJob) bool { return volumes.HasProblemOfKind(problems, job, kind) })
+	}
+	switch {
+	case hasProblem(view.EarlierBackup):
+		return nil
+	case b.mayHaveEarlierData && (!isSearched || hasProblem(view.RepositoryUnread)):
+		return []string{show.Clean("unless you want to restore earlier data from the repository, make the first backup now: " + command)}
+	}
+	return []string{show.Clean("to make the first backup now: " + command)}
 }

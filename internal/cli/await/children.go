@@ -262,6 +262,8 @@ func (a *awaitedChildren) confirmAndPrint(p childrenProgress) error {
 	switch {
 	case a.verb == "stop":
 		result = "no process is left"
+	case a.verb == "remove" && len(a.before) == 0:
+		result = "there was no such instance, so nothing was stopped"
 	case a.onlyExits:
 		result = "the removed instances have exited"
 	case len(p.ready) == 0:

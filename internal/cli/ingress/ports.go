@@ -67,6 +67,9 @@ func showPorts(c *cli.Context, cl *client.Client) error {
 		if len(all) == 0 {
 			return connect.NotFoundf("there is no port at or below %q; `selfware-node ports` lists all ports", path)
 		}
+		if all, err = narrowToNamedInstance(c.Context, cl, path, all); err != nil {
+			return err
+		}
 	}
 	ctx, cancel := context.WithTimeout(c.Context, connect.ChildReportTimeout)
 	defer cancel()
@@ -81,6 +84,20 @@ func showPorts(c *cli.Context, cl *client.Client) error {
 	}
 	show.Ports(c.App.Writer, all, console.Style())
 	return nil
+}
+
+// narrowToNamedInstance returns the instance's own ports if path is below a named pool, because the status of the pool says
+// nothing about one instance. Otherwise it returns ports, which are the ports that match path.
+func narrowToNamedInstance(ctx context.Context, cl *client.Client, path string, ports []apitype.Port) ([]apitype.Port, error) {
+	if !strings.HasPrefix(path, ports[0].Path+"/") {
+		return ports, nil
+	}
+	if _, err := cl.Instances(ctx, ports[0].Path); connect.IsNotFound(err) {
+		return ports, nil
+	}
+	instance, _, _ := strings.Cut(path, ":")
+	why, err := cl.Why(ctx, instance)
+	return slices.DeleteFunc(why.Ports, func(p apitype.Port) bool { return p.Path != path && p.Path+":"+p.Name != path }), err
 }
 
 func connectPort(c *cli.Context, cl *client.Client) error {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 )
 
@@ -55,6 +56,11 @@ func FindBackupSets(v fsm.View, path string) (sets []fsm.BackupSet) {
 		}
 	}
 	return sets
+}
+
+// FormatBackupOfPool returns a shell command that backs up each instance of a named pool.
+func FormatBackupOfPool(pool string) string {
+	return cmdline.Format("instances list", pool) + " | xargs -I{} " + cmdline.Format("run-job", pool+"/{}/backup")
 }
 
 // maxAdvisedVolumes limits how many volumes AdviseBackup names.

@@ -263,7 +263,11 @@ func findBackupToRun(v fsm.View, path string) (set fsm.BackupSet, found bool, er
 	case 1:
 		return sets[0], true, nil
 	default:
-		return set, false, badRequest("%s has %d separate backups; name one of them, such as %s", path, len(sets), sets[0].Path)
+		advice, child := "name one of them, such as "+sets[0].Path, fsm.BackupSet{Path: path}.Child()
+		if _, isNamedPool := v.Tree(tree.TreeName(sets[0].Path)).Names(child); isNamedPool {
+			advice += ", or make them all with `" + volumestatus.FormatBackupOfPool(child) + "`"
+		}
+		return set, false, badRequest("%s has %d separate backups; %s", path, len(sets), advice)
 	}
 }
 

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -43,27 +45,68 @@ func (s *Server) changeInstances(ctx context.Context, in *instancesInput) (*answ
 	if err := tree.CheckNames(change.Add, change.Remove); err != nil { // the log need not carry a request that it would refuse
 		return nil, err
 	}
+	present, absent := s.splitByPresence(change.Path, change.Remove)
 	note := s.describeVolumesOfNames(change.Path, change.Remove)
 	cmd := fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: change.Path, Add: change.Add, Remove: change.Remove}}
-	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string { return textutil.JoinClauses(describeNameChange(change), note) })
+	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
+		return textutil.JoinClauses(describeNameChange(change.Path, change.Add, present, absent), note)
+	})
 }
 
-// describeNameChange says what holds after a change, so that a repeated request gets the same answer.
-func describeNameChange(change apitype.InstanceChange) string {
+// splitByPresence sorts names into those that a pool has and those that it lacks.
+func (s *Server) splitByPresence(pool string, names []string) (present, absent []string) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		t := v.Tree(tree.TreeName(pool))
+		if t == nil {
+			return
+		}
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+			if instance, found := t.Find(pool + "/" + name); found && instance.Named() {
+				present = append(present, name)
+			} else {
+				absent = append(absent, name)
+			}
+		}
+	})
+	return present, absent
+}
+
+// describeNameChange says what holds after a change. absent are the names that were to be removed and that the pool did not
+// have. They may be mistyped, so the answer lists them.
+func describeNameChange(pool string, added, removed, absent []string) string {
 	describe := func(verb string, names []string) string {
 		names = slices.Compact(slices.Sorted(slices.Values(names)))
 		switch len(names) {
 		case 0:
 			return ""
 		case 1:
-			return fmt.Sprintf("%s %s the instance %s", change.Path, verb, names[0])
+			return fmt.Sprintf("%s %s the instance %s", pool, verb, names[0])
 		}
-		return fmt.Sprintf("%s %s these %d instances", change.Path, verb, len(names))
+		return fmt.Sprintf("%s %s these %d instances", pool, verb, len(names))
 	}
-	if len(change.Add)+len(change.Remove) == 0 {
-		return change.Path + " is unchanged"
+	text := textutil.JoinClauses(describe("has", added), describe("no longer has", removed))
+	if len(absent) > 0 {
+		text = textutil.JoinClauses(text, pool+" did not have "+nameWithNoun("name", absent))
 	}
-	return textutil.JoinClauses(describe("has", change.Add), describe("no longer has", change.Remove))
+	return cmp.Or(text, pool+" is unchanged")
+}
+
+// describeDeletedNames says that the names in the named pools of some trees are deleted with them.
+func describeDeletedNames(v fsm.View, trees []string) (clauses []string) {
+	for _, name := range trees {
+		t := v.Tree(name)
+		if t == nil || t.IsDeleted() {
+			continue
+		}
+		pools := t.AllNames()
+		for _, pool := range sortedKeys(pools) {
+			if count := len(pools[pool]); count > 0 {
+				clauses = append(clauses, fmt.Sprintf("%s loses its %s, which the next apply does not bring back (to save names, run `%s` before a delete)",
+					pool, textutil.Count(count, "name", "names"), cmdline.Format("instances list", pool)))
+			}
+		}
+	}
+	return clauses
 }
 
 // describeVolumesOfNames says that the volumes of some instances outlast their removal. It must be called before the removal.

@@ -33,6 +33,7 @@ func TestTokenForOneTreeChangesNames(t *testing.T) {
 		{operator, "POST", "", `{"path":"shop/tenants","add":["c"]}`, 409, "its max is 2"},
 		{operator, "POST", "", `{"path":"shop/tenants","add":["No"],"remove":["a"]}`, 409, "cannot be the name of an instance"},
 		{operator, "POST", "", `{"path":"shop/tenants","add":["c"],"remove":["b"]}`, 200, "no longer has the instance b"},
+		{operator, "POST", "", `{"path":"shop/tenants","remove":["b","x","x"]}`, 200, `"shop/tenants did not have the names b and x"`},
 		{operator, "POST", "", `{"path":"shop/nobody","add":["a"]}`, 404, ""},
 		{operator, "POST", "", `{"path":"other/tenants","add":["a"]}`, 403, ""},
 		{viewer, "POST", "", `{"path":"shop/tenants","remove":["a"]}`, 403, ""},

@@ -131,12 +131,22 @@ func (s *Server) findTCPAddress(portName string) (*link.Address, error) {
 	return a, err
 }
 
-func (s *Server) checkConnect(_ context.Context, in *PortInput) (*answer[apitype.PortAddress], error) {
+func (s *Server) checkConnect(ctx context.Context, in *PortInput) (*answer[apitype.PortAddress], error) {
 	a, err := s.findTCPAddress(in.Path)
 	if err != nil {
 		return nil, err
 	}
+	if a.Pool != "" { // only the relay knows the names on every node
+		usage, err := s.cfg.Relay.Ask(ctx, relay.Request{Open: a.ID()})
+		if err == nil && usage[a.ID()].Listens == "" {
+			return nil, notFound("cannot connect to %s: %s", a.ID(), describeUnknownName(a.Pool))
+		}
+	}
 	return &answer[apitype.PortAddress]{s.replicaIndex(), portAddress(&a.Address)}, nil
+}
+
+func describeUnknownName(pool string) string {
+	return "its pool has no such name; `" + cmdline.Format("instances list", pool) + "` lists the names"
 }
 
 // dialPort connects to an address as any program of this node does.
@@ -157,7 +167,7 @@ func (s *Server) dialPort(ctx context.Context, portName string) (*net.TCPConn, e
 	case failed != nil:
 		err = failed
 	case listens == "" && a.Pool != "":
-		err = errors.New("its pool has no such name; `" + cmdline.Format("instances", "list", a.Pool) + "` lists the names")
+		err = errors.New(describeUnknownName(a.Pool))
 	case listens == "" || isOnMachine && listens != a.HostPort(): // whoever listens there instead would mistake the caller for the user of this node
 		err = errors.New("node " + s.cfg.Self.Name + " does not listen for it; see `selfware-node ports`")
 	default:

@@ -64,8 +64,9 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 	for _, name := range in.Body.Delete {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeDeleteTree, Name: name})
 	}
+	deleteNote := s.deleteNote(in.Body.Delete...)
 	if len(trees) == 0 {
-		return s.submitWithNote(ctx, in.Written, cmd, describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
+		return s.submitWithNote(ctx, in.Written, cmd, describeDeleted(in.Body.Delete), deleteNote)
 	}
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
 		var sentences []string
@@ -73,7 +74,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 			text, _ := s.describeApplied(trees[i].Name, in.Body.Message, r)
 			sentences = append(sentences, applynote.AppendToMessage(text, notes[i]))
 		}
-		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
+		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete), deleteNote)
 	})
 	if err != nil {
 		return nil, err

@@ -62,7 +62,8 @@ func (s *Server) volumeNote(describe func(fsm.View) string) (note string) {
 	return note
 }
 
-// deleteNote names the volumes, backups and secrets that remain when trees are deleted.
+// deleteNote names the volumes, backups and secrets that remain when trees are deleted, and counts the names in
+// pools that do not. It must be called before the delete.
 func (s *Server) deleteNote(trees ...string) string {
 	return s.volumeNote(func(v fsm.View) string {
 		var clauses, backups, secrets []string
@@ -94,7 +95,7 @@ func (s *Server) deleteNote(trees ...string) string {
 		if slices.ContainsFunc(v.BackupSets(), hasRepository) {
 			clauses = append(clauses, "backups in a repository always stay")
 		}
-		return textutil.JoinClauses(clauses...)
+		return textutil.JoinClauses(append(describeDeletedNames(v, trees), clauses...)...)
 	})
 }
 

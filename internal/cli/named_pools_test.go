@@ -1,0 +1,54 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestCommandsExplainNamedPools(t *testing.T) {
+	t.Parallel()
+	file := func(keys string) string {
+		return "edition: 2\nname: saas\nchildren: [{id: t, pool: {named: true, template: {run: sleep 99, volumes: data, " + keys + "}}}]"
+	}
+	l := startLive(t, map[string]string{"saas.yaml": file("")})
+	l.run(t, "apply saas.yaml")
+	l.run(t, "instances add saas/t acme bolt cora --wait --stable-for 100ms")
+
+	l.expect(t, "instances remove saas/t atme --wait", 0, `^saas/t did not have the name atme\n.*nothing was stopped\n$`)
+	l.expect(t, "instances remove saas/t atme cora --wait", 0, `no longer has the instance cora; saas/t did not have the name atme;.*\n(?s:.*)have exited`)
+	l.expect(t, "delete saas/t/acme", 1, "run `selfware-node instances remove saas/t acme`")
+	l.expect(t, "delete saas/t", 1, "take it out of the tree file")
+
+	const backUpAll = "selfware-node instances list saas/t | xargs -I{} selfware-node run-job 'saas/t/{}/backup'"
+	out := l.expectWithInput(t, 0, file("backup: {schedule: manual}"), "apply -", backUpAll).out
+	if strings.Count(out, "first backup") != 1 {
+		t.Errorf("want one hint for the pool:\n%s", out)
+	}
+	l.expectWithInput(t, 1, "", "run-job saas/t/backup", backUpAll)
+
+	const warning = "saas/t loses its 2 names, which the next apply does not bring back"
+	for _, line := range []string{"delete saas", "delete saas --purge"} {
+		if out, _ := l.typed(t, line, "n\n"); !strings.Contains(out, warning+". Save the list first with `selfware-node instances list saas/t`") {
+			t.Errorf("%s asks:\n%s", line, out)
+		}
+	}
+	l.expect(t, "delete saas --wait", 0, warning+".*instances list saas/t")
+}
+
+func TestPortCommandsLookAtOneNamedInstance(t *testing.T) {
+	t.Parallel()
+	const file = `edition: 2
+name: saas
+children:
+- {id: t, pool: {named: true, template: {run: sleep 99, ports: {dns: {at: %d, protocol: udp, optional: true}}}}}
+- {id: web, pool: {named: true, template: {run: sleep 99, ports: {http: %d}}}}`
+	l := startLive(t, nil)
+	l.expectWithInput(t, 0, fmt.Sprintf(file, l.Block.Port(0), l.Block.Port(1)), "apply -")
+	l.run(t, "instances add saas/t acme bolt --wait --stable-for 100ms")
+	l.run(t, "stop saas/t/bolt --wait")
+	l.expect(t, "ports saas/t/acme", 0, `saas/t/acme:dns +acme\.t\.saas\.internal\S+ +- +serving`)
+	l.expect(t, "ports saas/t/bolt:dns", 0, `saas/t/bolt:dns .* refusing`)
+	l.expect(t, "ports saas/t/nope", 1, `saas/t/nope`)
+	l.expect(t, "forward saas/web/nope", 1, `its pool has no such name`)
+}
