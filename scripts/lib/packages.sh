@@ -16,11 +16,11 @@ product_packages() {
 		sed 's|^github.com/selfware/selfware|.|' | grep -v -E '^\./(internal/test|jepsen-lite)(/|$)'
 }
 
-# packages_with_locks lists the product packages whose own code has a mutex.
+# packages_with_locks lists the product packages whose own code has a mutex, and internal/cli, whose tests run all commands.
 packages_with_locks() {
 	local package
 	for package in $(product_packages); do
-		if grep -q -E --exclude='*_test.go' 'sync\.(RW)?Mutex' "$package"/*.go; then echo "$package"; fi
+		if [ "$package" = ./internal/cli ] || grep -q -E --exclude='*_test.go' 'sync\.(RW)?Mutex' "$package"/*.go; then echo "$package"; fi
 	done
 }
 
