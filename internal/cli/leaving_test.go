@@ -32,14 +32,18 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 		}
 	}
 	run(0, "apply - --wait")
-	if out := runBinary(t, ".", "", "move", "lab/cup", "--data", c.Nodes[0].Dir); out.code != 0 || !regexp.MustCompile(`\nlab/cup runs on n\d\n$`).MatchString(out.out) {
-		t.Errorf("move does not end with the new node: %+v", out)
+	moved := runBinary(t, ".", "", "move", "lab/cup", "--data", c.Nodes[0].Dir)
+	if moved.code != 0 || !regexp.MustCompile(`\nlab/cup runs on n\d\n$`).MatchString(moved.out) {
+		t.Errorf("move does not end with the new node: %+v", moved)
 	}
 	has(run(1, "move lab/triplet/1"), "lab/triplet/1 runs on ", "`selfware-node why lab/triplet/1` shows the reason")
 	out := run(1, "drain n2")
 	has(out, "node n2 is draining, but these children cannot move and keep running there", "lab/triplet/", "`selfware-node drain n2 --force`")
-	if strings.Contains(out, "lab/log/n2 runs") || strings.Contains(out, "lab/log/n2 fits") || strings.Contains(out, "lab/cup runs") {
+	if strings.Contains(out, "lab/log/n2 runs") || strings.Contains(out, "lab/log/n2 fits") {
 		t.Errorf("too much is said:\n%s", out)
+	}
+	if wasOnDrained := strings.HasSuffix(moved.out, "n2\n"); strings.Contains(out, "lab/cup runs") != wasOnDrained {
+		t.Errorf("drain must name lab/cup exactly if it has moved it, after\n%s\nbut says\n%s", moved.out, out)
 	}
 	run(0, "undrain n2")
 	c.Wait("all triplets run", func(s apitype.Status) string {
