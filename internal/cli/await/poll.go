@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/cli/show"
 )
@@ -60,7 +61,7 @@ func DescribeUnready(ch apitype.ChildStatus) string {
 	case ch.Status == "running":
 		why = "it must stay ready for min_ready"
 	case ch.Status == "stopped" && why == "": // such as a new instance of a stopped pool
-		why = "it runs after `selfware-node start`"
+		why = "it runs after `" + cmdline.Format("start", ch.Path) + "`"
 	}
 	return show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, state, why))
 }
