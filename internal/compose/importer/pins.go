@@ -20,7 +20,7 @@ const (
 	dataRoots = `var/(?:lib|spool|mail)`
 	// systemRoots matches the system's folders for programs, configuration and temporary files.
 	systemRoots = `(?:usr/(?:local/)?)?(?:s?bin|lib(?:exec|32|64)?|etc)|usr/(?:local/)?share|(?:var/)?tmp`
-	// maxNamedFolders is how many folders a message names.
+	// maxNamedFolders is how many folders or children a message names.
 	maxNamedFolders = 3
 )
 
@@ -59,29 +59,36 @@ func formatFolders(paths []string) string {
 	return textutil.AndList(named)
 }
 
-// pinChildrenWithData pins the children that have data on this machine, or may have some.
+// pinChildrenWithData pins the children that have data on this machine, and warns of those that may have some.
 func (d *draft) pinChildrenWithData(src *source) {
 	node := cmp.Or(src.Node, defaultNodeName())
 	files := envFiles{src: src, byName: make(map[string]envFile)}
-	hasPins := false
+	var pinned, unsure []string
 	for _, c := range d.children {
 		if c.leftOutBecause != "" || c.valueOf("each_node") != "" {
 			continue
 		}
 		switch data, maybe := c.findData(files); {
 		case len(data) > 0:
+			c.pinToNodes(node)
 			c.addRemark("It runs only on the node that has its data in %s. If it keeps nothing there, remove move_after and nodes.", formatFolders(data))
+			pinned = append(pinned, c.id)
 		case len(maybe) > 0:
-			c.addRemark("It runs only on one node, because import cannot tell whether it keeps data in %s. If not, remove move_after and nodes.", formatFolders(maybe))
-		default:
-			continue
+			c.addRemark("import cannot tell whether it keeps data in %s. If so, add move_after: never and nodes: %s, or a move leaves the data behind.",
+				formatFolders(maybe), yamlList([]string{node}))
+			unsure = append(unsure, c.id+" in "+formatFolders(maybe))
 		}
-		c.pinToNodes(node)
-		hasPins = true
 	}
-	if hasPins && src.Node == "" {
+	if len(pinned) > 0 && src.Node == "" {
 		d.addWarning("no node was found on this machine, so programs with data are pinned to its host name, %s; "+
 			"if the node with their data has another name, import again with --node NAME", node)
+	}
+	if len(unsure) > maxNamedFolders {
+		unsure = append(unsure[:maxNamedFolders], "others")
+	}
+	if len(unsure) > 0 {
+		d.addWarning("import cannot tell whether these keep data on this machine: %s; add `move_after: never` and `nodes: %s` to each that does, "+
+			"or it may start on another node without its data", strings.Join(unsure, ", "), yamlList([]string{node}))
 	}
 }
 

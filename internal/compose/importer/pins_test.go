@@ -22,7 +22,7 @@ func firstWorker(s tree.Spec) tree.ChildSpec {
 }
 
 func TestProgramWithDataIsPinned(t *testing.T) {
-	const pinned, unsure, free = "pinned", "pinned as a precaution", "free"
+	const pinned, unsure, free = "pinned", "unsure", "free"
 	unit, program := smallest["systemd"], smallest["supervisord"]
 	dir := writeProject(t, map[string]string{"data.env": "# /srv\nDB=/var/lib/notes/db\n", "opt.env": "DB=/opt/a\n", "plain.env": "# /var/lib/notes\nPATH=/var/lib/snapd/bin\n"})
 	must(t, os.Symlink("/var/lib", filepath.Join(dir, "link")))
@@ -67,12 +67,10 @@ func TestProgramWithDataIsPinned(t *testing.T) {
 		parsed, err := spec.Parse("", []byte(result.Text))
 		must(t, err)
 		got, worker := free, firstWorker(parsed)
-		switch {
-		case !worker.IsPinned() || !slices.Equal(worker.Placement.Nodes, []string{"n2"}):
-		case strings.Contains(result.Text, "cannot tell"):
-			got = unsure
-		default:
+		if worker.IsPinned() && slices.Equal(worker.Placement.Nodes, []string{"n2"}) {
 			got = pinned
+		} else if strings.Contains(result.Warnings, "add `move_after: never` and `nodes: [n2]`") && strings.Contains(result.Text, "cannot tell") {
+			got = unsure
 		}
 		if got != c.want {
 			t.Errorf("%q is %s, want %s:\n%s%s", c.text, got, c.want, result.Warnings, result.Text)
