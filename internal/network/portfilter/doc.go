@@ -1,5 +1,4 @@
-// Package portfilter closes ports of a machine to all other machines, except the nodes of the cluster. A port with
-// [Port.IsLocal] is closed to those too, and to containers.
+// Package portfilter closes ports of a machine to all other machines, except the nodes of the cluster.
 //
 // Each node has an nftables table of its own, such as selfware_ports_4711, while it has ports to close. Package nftable
 // explains why that table survives agents and reloads of the firewall, and ends with the keeper. Package internal/relay/control

@@ -22,8 +22,6 @@ const patience = 5 * time.Second
 type Port struct {
 	IsUDP  bool
 	Number uint16
-	// IsLocal closes a TCP port to containers and other nodes too.
-	IsLocal bool
 }
 
 // Filter closes the ports of one node.

@@ -11,7 +11,6 @@ import (
 	"github.com/google/nftables/expr"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nftable"
 )
 
@@ -19,14 +18,12 @@ import (
 const (
 	tcpSet      = "tcp_ports"
 	udpSet      = "udp_ports"
-	localSet    = "local_ports" // a part of tcpSet
 	members4Set = "members4"
 	members6Set = "members6"
 )
 
 var keyTypes = map[string]nftables.SetDatatype{
-	tcpSet: nftables.TypeInetService, udpSet: nftables.TypeInetService, localSet: nftables.TypeInetService,
-	members4Set: nftables.TypeIPAddr, members6Set: nftables.TypeIP6Addr,
+	tcpSet: nftables.TypeInetService, udpSet: nftables.TypeInetService, members4Set: nftables.TypeIPAddr, members6Set: nftables.TypeIP6Addr,
 }
 
 // content has the keys of each set, in the kernel's form.
@@ -49,13 +46,11 @@ func (c content) addContent(other content) {
 
 func (c content) addPorts(ports []Port) {
 	for _, p := range ports {
-		set, key := tcpSet, string(binary.BigEndian.AppendUint16(nil, p.Number))
+		set := tcpSet
 		if p.IsUDP {
 			set = udpSet
-		} else if p.IsLocal {
-			c.addKey(localSet, key)
 		}
-		c.addKey(set, key)
+		c.addKey(set, string(binary.BigEndian.AppendUint16(nil, p.Number)))
 	}
 }
 
@@ -75,19 +70,13 @@ func (c content) hasPorts() bool { return len(c[tcpSet])+len(c[udpSet]) > 0 }
 // and leaves a redirection from another port alone. Each rule has a comment with the same rule as the nft command writes it.
 func buildChain(hasUDP bool) nftable.Chain {
 	rules := []nftable.Rule{
-		// iifname "lo" accept
+		// iifname { "lo", "selfware*", "docker0" } accept
 		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, "lo"), nftable.Accept),
+		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, nftable.NamePrefix+"*"), nftable.Accept),
+		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, "docker0"), nftable.Accept),
 		// No connection begins with this flag, and every reply has it.
 		// tcp flags & ack != 0 accept
 		slices.Concat(nftable.MatchTCPFlag(nftable.FlagACK), nftable.Accept),
-		// tcp dport @local_ports fib daddr type != unicast drop
-		slices.Concat(matchOwnPort(unix.IPPROTO_TCP, localSet), nftable.Drop),
-		// Only a later DNAT makes this address the machine's.
-		// ip daddr 198.19.255.253 tcp dport @local_ports drop
-		slices.Concat(matchMachineAddress(), matchPort(unix.IPPROTO_TCP, localSet), nftable.Drop),
-		// iifname { "selfware*", "docker0" } accept
-		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, nftable.NamePrefix+"*"), nftable.Accept),
-		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, "docker0"), nftable.Accept),
 		// ip saddr @members4 accept; ip6 saddr @members6 accept
 		slices.Concat(matchSource(unix.NFPROTO_IPV4, 12, members4Set), nftable.Accept),
 		slices.Concat(matchSource(unix.NFPROTO_IPV6, 8, members6Set), nftable.Accept),
@@ -111,25 +100,11 @@ func matchSource(family byte, offset uint32, set string) nftable.Rule {
 	)
 }
 
-// matchMachineAddress matches a packet for the address at which containers reach their machine.
-func matchMachineAddress() nftable.Rule {
-	return append(nftable.MatchMeta(expr.MetaKeyNFPROTO, unix.NFPROTO_IPV4),
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 16, Len: 4},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: netmap.Machine.AsSlice()},
-	)
-}
-
-// matchPort matches a packet for a port in a set.
-func matchPort(protocol byte, set string) nftable.Rule {
+// matchOwnPort matches a packet for a port in a set, unless it is on its way to another machine.
+func matchOwnPort(protocol byte, set string) nftable.Rule {
 	return append(nftable.MatchMeta(expr.MetaKeyL4PROTO, protocol),
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2},
 		&expr.Lookup{SourceRegister: 1, SetName: set},
-	)
-}
-
-// matchOwnPort is like matchPort, but not for a packet that is on its way to another machine.
-func matchOwnPort(protocol byte, set string) nftable.Rule {
-	return append(matchPort(protocol, set),
 		&expr.Fib{Register: 1, FlagDADDR: true, ResultADDRTYPE: true},
 		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: binary.NativeEndian.AppendUint32(nil, unix.RTN_UNICAST)},
 	)

@@ -146,9 +146,6 @@ func (c *Controller) mergePorts(news link.PortsDown) {
 		wait.Wake(c.network.wake)
 	}
 	c.filter.isStale = c.filter.isStale || news.Addresses != nil || news.Absent != nil || news.Sites != nil
-	if c.known.Addresses != nil && (news.Addresses != nil || news.Sites != nil) {
-		c.filter.indexRestricted(c.known.Addresses.List, c.known.Sites)
-	}
 	if news.Addresses == nil {
 		return
 	}

@@ -1,11 +1,9 @@
 package control
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 
-	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/network/portfilter"
 	"github.com/selfware/selfware/internal/network/sockets"
@@ -26,8 +24,6 @@ type filterState struct {
 	// openListens has the fixed ports that stay open, and published the numbers that the relay needs open.
 	openListens map[numberInTree]bool
 	published   map[int]bool
-	// restricted has the addresses behind a URL with allow or basic_auth.
-	restricted []tree.Address
 	// ownMembers is the last result of Config.Members.
 	ownMembers []string
 }
@@ -50,29 +46,6 @@ func (f *filterState) indexAddresses(list []link.Address) {
 	}
 }
 
-// indexRestricted finds the addresses behind restricted URLs. While the routes are not known, that may be any with a URL.
-func (f *filterState) indexRestricted(list []link.Address, sites *site.Table) {
-	isRestricted := make(map[string]bool)
-	for _, r := range cmp.Or(sites, new(site.Table)).Routes {
-		isRestricted[r.Address] = isRestricted[r.Address] || r.IsRestricted()
-	}
-	f.restricted = nil
-	for _, a := range list {
-		if isRestricted[a.ID()] || a.HasURL && sites == nil {
-			f.restricted = append(f.restricted, a.Address)
-		}
-	}
-}
-
-// needsRelay reports whether a client would go around a restriction, or could forge a PROXY header, if it connected to a port
-// of a run directly. Other nodes count as such clients, because their containers connect from the node's address.
-func (f *filterState) needsRelay(x *run, number int) bool {
-	return slices.ContainsFunc(x.Ports, func(p tree.Port) bool {
-		leadsToPort := func(a tree.Address) bool { return a.Serves(x.Path) && (a.Name == p.Name || a.At == p.At) }
-		return p.Listen == number && (p.Proxy || slices.ContainsFunc(f.restricted, leadsToPort))
-	})
-}
-
 // closePortsOf closes the ports of a run that is about to start. The caller holds mu.
 func (c *Controller) closePortsOf(x *run) {
 	if c.cfg.Filter != nil {
@@ -87,7 +60,7 @@ func (c *Controller) portsToClose(x *run) (ports []portfilter.Port) {
 	}
 	for _, p := range x.Listens() {
 		if !c.staysOpen(x, p) {
-			ports = append(ports, portfilter.Port{IsUDP: p.Network == "udp", Number: uint16(p.Number), IsLocal: c.filter.needsRelay(x, p.Number)})
+			ports = append(ports, portfilter.Port{IsUDP: p.Network == "udp", Number: uint16(p.Number)})
 		}
 	}
 	return ports

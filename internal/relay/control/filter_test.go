@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/network/portfilter"
 	"github.com/selfware/selfware/internal/network/sockets"
@@ -106,23 +105,6 @@ func TestPortThatAnotherChildPublishesOpensOnlyIfThatIsSafe(t *testing.T) {
 	c.wantClosed("if the program listens on loopback", portfilter.Port{Number: 1})
 	c.declare("other/game", tree.Port{At: 2, Publish: 1}, false)
 	c.wantClosed("if it does not", portfilter.Port{Number: uint16(number)}, portfilter.Port{Number: 1})
-}
-
-func TestPortBehindARestrictionIsOnlyForItsMachine(t *testing.T) {
-	c, http := newFilterTest(t), tree.Port{Name: "http", At: 1, Listen: 3000}
-	c.adoptWeb(http, tree.Port{Name: "mail", At: 2, Listen: 3001, Proxy: true})
-	open, local, withProxy := portfilter.Port{Number: 3000}, portfilter.Port{Number: 3000, IsLocal: true}, portfilter.Port{Number: 3001, IsLocal: true}
-	list := []link.Address{{Address: tree.Address{Path: webRef.Path, Port: http}, ClosesListen: true, HasURL: true}}
-	learn := func(news link.PortsDown) {
-		c.Learn(&link.Down{Ports: &news})
-		c.updateFilter()
-	}
-	learn(link.PortsDown{Addresses: &link.Addresses{Sum: "1", List: list}})
-	c.wantClosed("before the routes are known", local, withProxy)
-	learn(link.PortsDown{Sites: &site.Table{Routes: []site.Route{{Address: "shop/web:http"}}}})
-	c.wantClosed("with an open URL", open, withProxy)
-	learn(link.PortsDown{Sites: &site.Table{Routes: []site.Route{{Address: "shop/web:http", BasicAuth: "shop/users"}}}})
-	c.wantClosed("with a password", local, withProxy)
 }
 
 func TestMembersComeFromLeaderIfItNamesThem(t *testing.T) {

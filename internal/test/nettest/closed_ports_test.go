@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -70,37 +69,5 @@ children:
 		wantClosed("after a restart")
 		s.Stop(s.Nodes[0])
 		s.waitForSameText("n1 after it has stopped", before, func() string { return s.runShell(n1, describeMachine) })
-	})
-}
-
-func TestContainersCannotGoAroundAllow(t *testing.T) {
-	runOnSite(t, 2, func(s *site) {
-		n1 := machineOf(s.Nodes[0])
-		self, _ := os.Executable()
-		s.applyWitnesses("other", "id: near, nodes: [n1]", "id: far, nodes: [n2]")
-		s.Submit(fmt.Sprintf(`name: shop
-children:
-  - id: web
-    nodes: [n1]
-    run: [%s, witness, "7000", "7002"]
-    ports: {admin: {at: 8000, listen: 7000, url: "http://shop.test", allow: 192.0.2.1}, api: {at: 8002, listen: 7002}}
-`, self))
-		s.waitUntilRunning("shop")
-		near, far := s.findContainer("other/near"), s.findContainer("other/far")
-		for _, way := range []struct {
-			client host
-			addr   string
-		}{{near, netmap.Machine.String()}, {near, n1.addr}, {far, n1.addr}} {
-			poll.NoError(t, way.client.name+" to reach the port without a URL", func() error {
-				_, err := way.client.withTimeout(shortWait).greet("tcp", joinPort(way.addr, 7002))
-				return err
-			})
-			if _, err := way.client.withTimeout(shortWait/5).greet("tcp", joinPort(way.addr, 7000)); err == nil {
-				t.Errorf("%s reaches the port behind the restricted URL at %s", way.client.name, way.addr)
-			}
-		}
-		if _, err := n1.greet("tcp", joinPort(n1.addr, 7000)); err != nil {
-			t.Errorf("the machine does not reach its own program: %v", err)
-		}
 	})
 }
