@@ -27,7 +27,9 @@ func (ur *updater) keepProtections(old tree.Spec) (_ tree.Spec, kept []string, _
 		routes: current.Routes(), programs: programsByID(current),
 		backups: current.BackupsByVolume(), oldBackups: old.BackupsByVolume(),
 	}
-	old.Children = k.protectChildren(old.Children)
+	if protected := k.protectChildren(old.Children); len(k.kept) > 0 {
+		old.Children = protected
+	}
 	if url, isOpened := k.findOpenedURL(&old); isOpened {
 		return old, nil, refusalError("revert.opens", plainText(url.Key()))
 	}
