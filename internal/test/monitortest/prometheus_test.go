@@ -70,6 +70,7 @@ func TestPrometheus(t *testing.T) {
 	l.do("{name: shop, children: [{id: api, run: [sleep, '600'], each_node: true}]}", "apply", "-")
 	l.do(pay, "apply", "-")
 	l.do("{name: chores, children: [{id: backup, run: 'true', schedule: every 5s}]}", "apply", "-")
+	l.do("{name: saas, children: [{id: tenants, pool: {named: true, template: {run: [sleep, '600']}}}]}", "apply", "-")
 	l.has(`count(count by (instance) (selfware_child_memory_bytes{tree="shop"} > 0)) == 4 and sum(selfware_leads) == 1`)
 	l.do("", "pause", "shop")
 	l.requestSite()
