@@ -29,6 +29,18 @@ var (
 	Self = netip.MustParseAddr("169.254.1.3")
 )
 
+// MetadataServices has the addresses at which clouds hand out a machine's credentials. Most use a link-local address. The others
+// belong to Alibaba, Azure, Oracle, AWS and Google.
+var MetadataServices = []netip.Prefix{
+	netip.MustParsePrefix("169.254.0.0/16"),
+	netip.MustParsePrefix("100.100.100.200/32"),
+	netip.MustParsePrefix("168.63.129.16/32"),
+	netip.MustParsePrefix("192.0.0.192/32"),
+	netip.MustParsePrefix("fd00:ec2::254/128"),
+	netip.MustParsePrefix("fd00:ec2::23/128"),
+	netip.MustParsePrefix("fd20:ce::254/128"),
+}
+
 const (
 	// blockBits is the length of the prefix that each node gets.
 	blockBits = 22

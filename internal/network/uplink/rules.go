@@ -34,7 +34,11 @@ func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []nft
 		slices.Concat(matchConnection(expr.CtKeySTATE, expr.CtStateBitESTABLISHED|expr.CtStateBitRELATED), accept),
 		slices.Concat(nftable.MatchName(expr.MetaKeyOIFNAME, uplink), drop),
 		slices.Concat(matchConnection(expr.CtKeySTATUS, statusDNAT), accept),
-		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), refuseLinkLocal()),
+	}
+	for _, service := range netmap.MetadataServices {
+		if service.Addr().Is4() { // containers have no IPv6
+			guard = append(guard, slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), refuseMetadataService(service)))
+		}
 	}
 	for _, link := range opened {
 		from := matchIndex(expr.MetaKeyIIF, link)
@@ -66,16 +70,17 @@ func clampSegmentSize() rule {
 	)
 }
 
-// refuseLinkLocal keeps containers from a cloud's metadata service, which hands out the machine's credentials. Some clouds have
+// refuseMetadataService keeps containers from a cloud's metadata service, which hands out the machine's credentials. Some clouds have
 // their name server there too. The connection is refused and not dropped, because the libraries of clouds try that service
-// at their start. The nft command writes it like this:
+// at their start. The prefix must have whole bytes. The nft command writes it like this:
 //
 //	ip daddr 169.254.0.0/16 th dport != 53 reject
-func refuseLinkLocal() rule {
+func refuseMetadataService(service netip.Prefix) rule {
 	const portOffset, portUnreachable = 2, 3
+	prefix := service.Addr().AsSlice()[:service.Bits()/8]
 	return rule{
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: destinationOffset, Len: 2},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{169, 254}},
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: destinationOffset, Len: uint32(len(prefix))},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: prefix},
 		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: portOffset, Len: 2},
 		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: []byte{0, 53}},
 		&expr.Reject{Type: unix.NFT_REJECT_ICMP_UNREACH, Code: portUnreachable},

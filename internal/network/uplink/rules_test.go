@@ -33,9 +33,15 @@ func TestFixedAddressLeadsToTheMachine(t *testing.T) {
 	})
 }
 
-func TestLinkLocalNeighbourIsReachableOnlyForDNS(t *testing.T) {
+func TestMetadataServiceIsReachableOnlyForDNS(t *testing.T) {
+	t.Run("link-local", func(t *testing.T) { checkReachableOnlyForDNS(t, "169.254.7.1", "169.254.7.2") })
+	t.Run("listed", func(t *testing.T) { checkReachableOnlyForDNS(t, "192.0.0.1", "192.0.0.192") })
+}
+
+// checkReachableOnlyForDNS gives the lab's machine a neighbour, in a namespace of its own.
+func checkReachableOnlyForDNS(t *testing.T, machineAddress, neighbourAddress string) {
 	runInLab(t, func(l lab) {
-		neighbour := l.addNeighbour("local", "169.254.7.1", "169.254.7.2")
+		neighbour := l.addNeighbour("local", machineAddress, neighbourAddress)
 		l.enterHost(neighbour, func() {
 			nameServer, err := net.Listen("tcp4", ":53")
 			l.check(err)
@@ -47,7 +53,7 @@ func TestLinkLocalNeighbourIsReachableOnlyForDNS(t *testing.T) {
 		}
 		l.keepConnection(router, neighbour.address+":53")
 
-		machine := &host{address: "169.254.7.1"}
+		machine := &host{address: machineAddress}
 		l.startServer(machine)
 		l.wantReachable(router, machine)
 		own, err := net.Dial("tcp4", fmt.Sprint(neighbour.address, ":", neighbour.port))

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/selfware/selfware/internal/model/netmap"
 )
 
 // refusalError says why a request was not sent. The text follows "the registry HOST".
@@ -36,11 +38,11 @@ const (
 // reachOf classifies an address.
 func reachOf(address netip.Addr) reach {
 	address = address.WithZone("").Unmap()
-	metadata := []string{"100.100.100.200", "168.63.129.16", "192.0.0.192", "fd00:ec2::254", "fd00:ec2::23", "fd20:ce::254"}
+	isMetadata := slices.ContainsFunc(netmap.MetadataServices, func(p netip.Prefix) bool { return p.Contains(address) })
 	switch {
 	case address.IsLoopback():
 		return reachMachine
-	case !address.IsGlobalUnicast(), slices.Contains(metadata, address.String()):
+	case !address.IsGlobalUnicast(), isMetadata:
 		return reachNowhere
 	case address.IsPrivate():
 		return reachPrivate
