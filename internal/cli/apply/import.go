@@ -27,7 +27,7 @@ func ImportCommand() *cli.Command {
 		Description: "   FILE is a systemd service or timer, a supervisord configuration, a Procfile, a compose file,\n" +
 			"   a pm2 ecosystem file in JSON or a crontab. Use - for standard input. The tree file is printed,\n" +
 			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.\n\n" +
-			"   A program with a StateDirectory, or with paths below /var/lib, /var/spool or /var/mail, is pinned\n" +
+			"   A program with a StateDirectory, or with a path such as /var/lib/app or /opt/app/data, is pinned\n" +
 			"   to the node on this machine, or to the one that --node names, so that it never starts without its data.\n\n" +
 			"   Each service of a compose file becomes a child that runs its image, with its\n" +
 			"   ports, host names, volumes and health check. Save the tree file beside the compose file. Its first\n" +

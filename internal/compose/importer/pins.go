@@ -18,6 +18,8 @@ import (
 const (
 	// dataRoots matches the folders in which services keep their data.
 	dataRoots = `var/(?:lib|spool|mail)`
+	// dataNames matches a path with a folder that is named like data, or the file of a database.
+	dataNames = `(?i)/(?:data|db|databases?|storage|uploads)(?:/|$)|\.(?:db|sqlite3?)$`
 	// systemRoots matches the system's folders for programs, configuration and temporary files.
 	systemRoots = `(?:usr/(?:local/)?)?(?:s?bin|lib(?:exec|32|64)?|etc)|usr/(?:local/)?share|(?:var/)?tmp`
 	// maxNamedFolders is how many folders or children a message names.
@@ -68,7 +70,13 @@ func (d *draft) pinChildrenWithData(src *source) {
 		if c.leftOutBecause != "" || c.valueOf("each_node") != "" {
 			continue
 		}
-		switch data, maybe := c.findData(files); {
+		data, maybe := c.findData(files)
+		for _, name := range maybe {
+			if matchesRegexp(dataNames, name) {
+				data = append(data, name)
+			}
+		}
+		switch {
 		case len(data) > 0:
 			c.pinToNodes(node)
 			c.addRemark("It runs only on the node that has its data in %s. If it keeps nothing there, remove move_after and nodes.", formatFolders(data))
