@@ -33,7 +33,9 @@ func TestCommandsExplainNamedPools(t *testing.T) {
 			t.Errorf("%s asks:\n%s", line, out)
 		}
 	}
-	l.expect(t, "delete saas --wait", 0, warning+".*instances list saas/t")
+	l.expect(t, "delete saas --wait", 1, warning+"(?s:.*)nothing was changed; add --yes")
+	l.expect(t, "instances list saas/t", 0, "acme\nbolt")
+	l.expect(t, "delete saas --wait --yes", 0, warning+".*instances list saas/t")
 }
 
 func TestPortCommandsLookAtOneNamedInstance(t *testing.T) {

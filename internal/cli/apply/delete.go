@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -33,6 +34,7 @@ func DeleteCommand() *cli.Command {
 	return &cli.Command{
 		Name: "delete", Usage: "stop all children of a tree and remove the tree", ArgsUsage: "TREE...",
 		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.\n" +
+			"   The names of a named pool are deleted with their tree, so a script then needs --yes.\n" +
 			"   A worker waits for up to 30 s until the workers that depend on it have exited. That time is added to --timeout.\n" +
 			"   A tree's volumes, backups and secrets stay, unless you add --purge. That flag lists them, asks, waits until the\n" +
 			"   tree has stopped, and removes them. It also works for a tree that is already deleted. It never touches a backup\n" +
@@ -155,14 +157,18 @@ func warnOfDeletedNames(t apitype.TreeStatus) (lines string) {
 	return lines
 }
 
-// confirmDelete tells a person what will stop, and asks for confirmation.
+// confirmDelete tells a person what will stop, and asks for confirmation. A script needs --yes only if names would be lost.
 func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
-	if !console.ShouldPrompt(c) {
+	if c.Bool("yes") {
 		return nil
 	}
+	isScript := !console.ShouldPrompt(c)
 	running, warnings := 0, ""
 	for _, name := range names {
 		t, err := cl.Tree(c.Context, name)
+		if isScript && connect.IsNotFound(err) {
+			return nil // the delete is refused as a whole, and says why
+		}
 		if err != nil {
 			return err
 		}
@@ -172,6 +178,12 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 				running++
 			}
 		}
+	}
+	if isScript && warnings != "" {
+		return errors.New(warnings + "nothing was changed; add --yes to delete the names too")
+	}
+	if isScript {
+		return nil
 	}
 	return console.Confirm(c, warnings+fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
 }
