@@ -78,7 +78,9 @@ func (s *Server) markNotReady(ctx context.Context, ports []apitype.Port) {
 	notReady := make(map[apitype.PortBackend]bool)
 	for _, u := range s.Usage(ctx, false, 0) {
 		for _, c := range u.Children {
-			notReady[apitype.PortBackend{Path: c.Path, Node: u.Node, Status: running}] = c.NoLongerReady()
+			if c.NoLongerReady() {
+				notReady[apitype.PortBackend{Path: c.Path, Node: u.Node, Status: running}] = true
+			}
 		}
 	}
 	for i, port := range ports {
