@@ -57,7 +57,7 @@ var logTable = table[logDraft]{name: "log", doc: "Where the output of a program 
 func logEntry() entry[draft] {
 	return bind(entry[draft]{name: "log", workerOnly: true, restarts: true, field: "Program.Log",
 		examples: []any{map[string]any{"to": "journal"}, map[string]any{"max_size": "50MiB", "keep": 10}},
-		doc:      "Where the output of the program goes, and how much of it the node keeps (docs/guides/troubleshooting.md)."},
+		doc:      "Where the output of the program goes, and how much of it the node keeps (docs/guides/logs.md)."},
 		optionalKind(logKind()), nil, func(d *draft) **tree.Log { return &d.program.Log })
 }
 
