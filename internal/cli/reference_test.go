@@ -65,14 +65,14 @@ func addCommandSection(p *reference.Page, name string, c *cli.Command, flags fla
 		p.Add(description(c.Description))
 	}
 	flags.addFlagsOfCommand(p, name, flagRowsOf(c.VisibleFlags()))
-	if examples := commandExamples[name]; !onlyRepeatsUsage(name, examples) {
+	if examples := slices.DeleteFunc(slices.Clone(commandExamples[name]), onlyRepeatsUsage); len(examples) > 0 {
 		p.Add("Examples:\n\n```\n" + formatExamples(examples, "") + "```")
 	}
 }
 
-// onlyRepeatsUsage reports whether a command has a single example, without a flag or a redirection.
-func onlyRepeatsUsage(name string, examples []example) bool {
-	return len(examples) == 1 && !strings.ContainsAny(strings.TrimPrefix(examples[0].commandLine(), programName+" "+name), "-<>|")
+// onlyRepeatsUsage reports whether an example has no flag, redirection or assignment, so that the line of usage says as much.
+func onlyRepeatsUsage(e example) bool {
+	return !strings.Contains(e.commandLine(), " -") && !strings.ContainsAny(e.commandLine(), "<>|=")
 }
 
 const (
@@ -157,7 +157,14 @@ func addFlagTable(p *reference.Page, rows []flagRow) {
 	for _, row := range rows {
 		cells = append(cells, []string{row.spellings, row.usual, row.meaning})
 	}
-	p.Table([]string{"Flag", "Default", "Meaning"}, cells)
+	head := []string{"Flag", "Default", "Meaning"}
+	if !slices.ContainsFunc(rows, func(row flagRow) bool { return row.usual != "" }) {
+		head = slices.Delete(head, 1, 2)
+		for i := range cells {
+			cells[i] = slices.Delete(cells[i], 1, 2)
+		}
+	}
+	p.Table(head, cells)
 }
 
 func flagRowsOf(flags []cli.Flag) (rows []flagRow) {
