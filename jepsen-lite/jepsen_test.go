@@ -36,6 +36,7 @@ func TestRuns(t *testing.T) {
 		{"exclusive", "exclusive", "kill-leader,pause-agent,partition-halves", "lan", "60s"},
 		{"register", "register", "partition-majority,pause-leader,partition-raft,pause-strobe", "fast", "60s"},
 		{"storm", "storm", "kill-leader,kill-agent,disk-error-fsync,disk-full", "fast", "60s"},
+		// In etcd, two clients held a lock after the first one was paused.
 		{"etcd-lock-pause", "fenced", "freeze-node,partition-one,partition-leader,pause-keeper", "fast", "60s"},
 		{"ports", "ports", "move-child,freeze-node:server,partition-one-way:server+kill-relay:server", "fast", "24s"},
 	}

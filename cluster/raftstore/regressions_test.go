@@ -20,10 +20,12 @@ func TestRegressions(t *testing.T) {
 	t.Run("raft503-disk-hang", raft503)
 	t.Run("raft614-bad-disk-reelected", raft614)
 	t.Run("raft661-vote-crash", raft661)
+	// Entries were missing from the log after the disk was full.
 	t.Run("raft163-enospc", func(t *testing.T) {
 		t.Run("no acknowledged entry is lost", func(t *testing.T) { eachFormat(t, fullDisk) })
 		t.Run("no entry is served that was not stored", cacheHoldsOnlyStored)
 	})
+	// One flipped bit on one of five nodes lost half of the data.
 	t.Run("nats-bitflip-minority", bitflips)
 	t.Run("nats-lazy-fsync", lazyFsync)
 	t.Run("etcd14370-single-node-ack", etcd14370)

@@ -21,21 +21,25 @@ func TestRegressionScenarios(t *testing.T) {
 	}
 	_, section, _ := strings.Cut(string(text), "\n## Regression scenarios\n")
 	section, _, _ = strings.Cut(section, "\n## ")
-	rows := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|.*\\| `([^`]+)` \\|$").FindAllStringSubmatch(section, -1)
-	if len(rows) != scenarios {
-		t.Errorf("docs/internals/reliability.md names %d regression scenarios, there are %d", len(rows), scenarios)
-	}
 	src, err := load(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, row := range rows {
-		name, folder, found := row[1], row[2], false
-		for _, s := range src.sources {
-			found = found || s.folder() == folder && strings.HasSuffix(s.path, "_test.go") && strings.Contains(s.text, `"`+name+`"`)
+	listed := 0
+	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\| `(.*)` \\|$").FindAllStringSubmatch(section, -1) {
+		folder := row[1]
+		for name := range strings.SplitSeq(row[2], "`, `") {
+			listed++
+			found := false
+			for _, s := range src.sources {
+				found = found || s.folder() == folder && strings.HasSuffix(s.path, "_test.go") && strings.Contains(s.text, `"`+name+`"`)
+			}
+			if !found {
+				t.Errorf("docs/internals/reliability.md: no test in %s is called %q", folder, name)
+			}
 		}
-		if !found {
-			t.Errorf("docs/internals/reliability.md: no test in %s is called %q", folder, name)
-		}
+	}
+	if listed != scenarios {
+		t.Errorf("docs/internals/reliability.md names %d regression scenarios, there are %d", listed, scenarios)
 	}
 }
