@@ -213,7 +213,7 @@ func (p *proc) explainRuntimeFailure(end *Event) {
 	if p.stop.requested || p.end.fenced || p.end.failure != "" {
 		return
 	}
-	reason := cmp.Or(p.hideSecrets(p.container.bundle.Failure()), noRuntimeReason)
+	reason := cmp.Or(nameLimitInRuntimeFailure(p.hideSecrets(p.container.bundle.Failure())), noRuntimeReason)
 	p.end.failure = "cannot start: " + sanitizeText(reason, maxHealthReason)
 }
 

@@ -220,6 +220,9 @@ func TestContainerThatCannotStartSaysWhy(t *testing.T) {
 		`not found in $PATH`:                              func(s *Spec) { s.Argv = []string{"nowhere"} },
 		`the image has no user "ann"`:                     func(s *Spec) { s.User = "ann" },
 		`env_file /leak in its container: open /leak: no`: func(s *Spec) { s.EnvFile = "/leak" },
+		`cannot start: cannot set its nofile limit: operation not permitted`: func(s *Spec) {
+			s.Limits = map[string]Limit{"nofile": {Unlimited, Unlimited}} // Linux allows that to nobody
+		},
 		`it mounts /no/such, which does not exist`: func(s *Spec) {
 			s.Container.Mounts = []oci.Mount{{Source: "/no/such", Path: "/m", OfMachine: true}}
 		},

@@ -81,6 +81,18 @@ func explainHelperFailure(l *launch, f *exechelper.Failure) error {
 	return fmt.Errorf("cannot start %q: cannot %s: %v", l.argv[0], step, err)
 }
 
+// nameLimitInRuntimeFailure rewords runc's error for a limit, which has only the number of the resource. It returns
+// other errors unchanged.
+func nameLimitInRuntimeFailure(reason string) string {
+	_, rest, _ := strings.Cut(reason, "error setting rlimit type ")
+	number, cause, _ := strings.Cut(rest, ": ")
+	resource, err := strconv.Atoi(number)
+	if err != nil {
+		return reason
+	}
+	return "cannot set its " + limitName(resource) + " limit: " + cause
+}
+
 func limitName(resource int) string {
 	for name, r := range limitNames {
 		if r == resource {
