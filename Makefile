@@ -61,7 +61,7 @@ ROW ?=
 # How long each parser is fuzzed. A failing input stays in the parser's testdata as a test.
 FUZZTIME ?= 60s
 
-.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-ports test-scale test-cgroup test-browser bugs-systemd lint race bench bench-library bugs jepsen soak clean
+.PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-ports test-scale test-cgroup test-browser bugs-systemd lint race bench bugs jepsen soak clean
 
 build:
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION),-X main.commit=$(COMMIT))' -o $(BIN) ./cmd/selfware-node
@@ -288,9 +288,20 @@ lint: lint-format
 lint-format:
 	@unformatted=$$("$$($(GO) env GOROOT)/bin/gofmt" -l .) && [ -z "$$unformatted" ] || { printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; }
 
-# Compares the library with suture, and functions with processes, each pair in the same run.
-# docs/internals/benchmarks.md explains the figures.
-bench-library:
+# A run of all rows writes the table in docs/internals/benchmarks.md. A run of some rows only prints them.
+# The rows "compose" and "library" are always only printed. "library" compares with suture, and functions with processes.
+bench: build
+ifneq ($(ROW),library)
+	-scripts/test-deps.sh bench
+endif
+ifneq ($(filter-out compose library,$(or $(ROW),all)),)
+	$(BIN) bench $(if $(ROW),$(filter-out compose library,$(ROW)),all --markdown docs/internals/benchmarks.md)
+endif
+ifneq ($(filter all compose,$(or $(ROW),all)),)
+	@if [ "$$(id -u)" != 0 ]; then echo 'The rows for Compose need root.'; else SELFWARE_TEST_BIN=$(abspath $(BIN)) CGO_ENABLED=0 SELFWARE_DAEMONS=1 \
+		$(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m -v ./internal/test/daemontest -run '^TestBenchCompose$$'; fi
+endif
+ifneq ($(filter all library,$(or $(ROW),all)),)
 	$(GO) test ./supervisor -run '^$$' -bench LocalRestart -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench LocalSize -benchtime 1x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalEdit|LocalRemoveAll' -benchtime 5x
@@ -298,16 +309,6 @@ bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/1000$$' -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/100000' -benchtime 5x
 	$(GO) test ./internal/agent/table -run '^$$' -bench Start -benchtime 1000x
-
-# A run of all rows writes the table in docs/internals/benchmarks.md. A run of some rows only prints them.
-bench: build
-	-scripts/test-deps.sh bench
-ifneq ($(ROW),compose)
-	$(BIN) bench $(if $(ROW),$(filter-out compose,$(ROW)),all --markdown docs/internals/benchmarks.md)
-endif
-ifneq ($(filter all compose,$(or $(ROW),all)),)
-	@if [ "$$(id -u)" != 0 ]; then echo 'The rows for Compose need root.'; else SELFWARE_TEST_BIN=$(abspath $(BIN)) CGO_ENABLED=0 SELFWARE_DAEMONS=1 \
-		$(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m -v ./internal/test/daemontest -run '^TestBenchCompose$$'; fi
 endif
 
 # The short tests under the race detector. ONLY and SKIP are patterns for the paths of packages.

@@ -20,7 +20,7 @@ Searching and measuring (see docs/internals/testing.md):
   make jepsen      runs five nodes under the faults in NEMESIS
   make replay      repeats a simulation exactly
   make soak        searches with fresh seeds for hours; "make soak-growth" looks for leaks
-  make bench       runs the benchmarks; see also bench-library and bench-mirror
+  make bench       runs the benchmarks, or those in ROW, such as ROW=library; see also bench-mirror
 
 "make test-all" runs these suites as root on Debian, each only if its files have changed.
 Those with a star run only for some releases, unless you choose them or add ALL=1:
