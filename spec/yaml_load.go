@@ -61,7 +61,7 @@ func forEachDocument(text string, tags tagRules, use func(root *node, line int) 
 			return syntaxError(text, err)
 		}
 		body := document.Content[0]
-		root := c.convert(body)
+		root := c.convertNode(body)
 		if c.fault == nil {
 			c.fault = size.check(root)
 		}
@@ -102,7 +102,7 @@ func (c *converter) recordError(n *node, msg, hint string) {
 	}
 }
 
-func (c *converter) convert(from *yaml.Node) *node {
+func (c *converter) convertNode(from *yaml.Node) *node {
 	c.lastBlock = nil
 	if target := c.anchored[from.Alias]; target != nil {
 		return target
@@ -172,7 +172,7 @@ func (c *converter) convertSequence(n *node, from *yaml.Node) {
 		if from.Style&yaml.FlowStyle != 0 {
 			c.refuseItemWithColon(item)
 		}
-		n.items[i] = c.convert(item)
+		n.items[i] = c.convertNode(item)
 	}
 }
 
@@ -185,7 +185,7 @@ func (c *converter) convertMapping(n *node, from *yaml.Node) {
 		if c.inBraces {
 			c.refuseKeyWithColon(entry[0])
 		}
-		key, value := c.convert(entry[0]), c.convert(entry[1])
+		key, value := c.convertNode(entry[0]), c.convertNode(entry[1])
 		switch {
 		case entry[0].Tag == "!!merge" && key.text == "<<":
 			merges = append(merges, value)
