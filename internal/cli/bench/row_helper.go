@@ -35,7 +35,7 @@ func (l *lab) rowLimitedRestart(ctx context.Context) error {
 	for i, key := range []string{"ulimits", "writes"} {
 		l.addResult(Result{
 			Row: "a2", What: "crash → main(), child with " + key, Unit: "ms", Floor: "a plain child on the same follower",
-			Bare: summarize(methods[0].samples), Ours: summarize(methods[i+1].samples),
+			Bare: summarize(methods[0].samples), Ours: summarize(methods[i+1].samples), goal: goal{stat: byMedian, maxRatio: 1.5},
 		})
 	}
 	return l.deleteTrees(ctx, trees...)

@@ -11,6 +11,9 @@
 // limit on as or data, the helper initializes the whole binary first, so that it needs little more memory to report a
 // failure. That takes about three times as long.
 //
+// The keeper could avoid the helper by tracing the child until its exec, and setting the limits then. But a traced
+// program gains no rights from its setuid bit or its file capabilities, and exec itself uses the limit on the stack.
+//
 // # Faults and their outcome
 //
 // A step fails: no further step runs, and init returns. The rest of the binary is initialized, and
