@@ -4,10 +4,13 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/bounded"
 )
 
 // Restore is the backup of another cluster, together with the values in it that only the recovery code
@@ -40,26 +43,55 @@ func SealSnapshot(state []byte) []byte {
 	return append(out, state...)
 }
 
+// ReadSnapshot reads a sealed snapshot for OpenSnapshot. It stops with a *Problem as soon as the size or the first bytes show
+// that r has no usable snapshot.
+func ReadSnapshot(r io.Reader) ([]byte, error) {
+	head, r, err := bounded.Peek(r, sealSize)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkSizeAndHeader(bounded.KnownSize(r), head); err != nil {
+		return nil, err
+	}
+	sealed, err := bounded.ReadAll(r, MaxSnapshot)
+	if errors.Is(err, bounded.ErrTooLarge) {
+		return nil, oversizedSnapshot()
+	}
+	return sealed, err
+}
+
 // OpenSnapshot checks a sealed snapshot and returns the state in it. The error is a *Problem.
 func OpenSnapshot(sealed []byte) ([]byte, error) {
-	refuse := func(format string, args ...any) ([]byte, error) {
-		return nil, unusableSnapshot(http.StatusBadRequest, CodeBadRequest, fmt.Sprintf(format, args...))
+	if err := checkSizeAndHeader(int64(len(sealed)), sealed); err != nil {
+		return nil, err
 	}
-	if len(sealed) > MaxSnapshot {
-		return nil, unusableSnapshot(http.StatusRequestEntityTooLarge, CodeTooLarge, fmt.Sprintf("it has more than %d MiB", MaxSnapshot>>20))
-	}
-	if !bytes.HasPrefix(sealed, []byte(snapshotMagic)) || len(sealed) < sealSize {
-		return refuse("this file was not written by `raft snapshot save`")
-	}
-	rest := sealed[len(snapshotMagic):]
-	if schema := binary.BigEndian.Uint32(rest); schema != fsm.Schema {
-		return refuse("it has schema %d, this build reads %d; use the selfware-node that wrote it", schema, fsm.Schema)
-	}
-	sum, state := rest[4:4+sha256.Size], rest[4+sha256.Size:]
+	sum, state := sealed[sealSize-sha256.Size:sealSize], sealed[sealSize:]
 	if have := sha256.Sum256(state); !bytes.Equal(have[:], sum) {
-		return refuse("it is damaged or cut short: its SHA-256 differs")
+		return nil, invalidSnapshot("it is damaged or cut short: its SHA-256 differs")
 	}
 	return state, nil
+}
+
+// checkSizeAndHeader checks a sealed snapshot that begins with head.
+func checkSizeAndHeader(size int64, head []byte) error {
+	if size > MaxSnapshot {
+		return oversizedSnapshot()
+	}
+	if !bytes.HasPrefix(head, []byte(snapshotMagic)) || len(head) < sealSize {
+		return invalidSnapshot("this file was not written by `raft snapshot save`")
+	}
+	if schema := binary.BigEndian.Uint32(head[len(snapshotMagic):]); schema != fsm.Schema {
+		return invalidSnapshot(fmt.Sprintf("it has schema %d, this build reads %d; use the selfware-node that wrote it", schema, fsm.Schema))
+	}
+	return nil
+}
+
+func oversizedSnapshot() *Problem {
+	return unusableSnapshot(http.StatusRequestEntityTooLarge, CodeTooLarge, fmt.Sprintf("it has more than %d MiB", MaxSnapshot>>20))
+}
+
+func invalidSnapshot(reason string) *Problem {
+	return unusableSnapshot(http.StatusBadRequest, CodeBadRequest, reason)
 }
 
 func unusableSnapshot(status int, code, reason string) *Problem {

@@ -34,6 +34,9 @@ func (c *Client) RemoveSecret(ctx context.Context, name string) (apitype.Done, e
 // RestoreWithSecrets restores the backup of another cluster together with its decrypted secrets and the URL for
 // its notifications.
 func (c *Client) RestoreWithSecrets(ctx context.Context, restore apitype.Restore) (apitype.Done, error) {
+	if _, err := apitype.OpenSnapshot(restore.Snapshot); err != nil {
+		return apitype.Done{}, err
+	}
 	r := request{method: http.MethodPost, path: "/v1/raft/restore", slow: true, keyless: true}
 	r.setJSONBody(restore)
 	return callJSON[apitype.Done](ctx, c, r)

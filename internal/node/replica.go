@@ -40,7 +40,7 @@ func (n *Node) fetchLeaderSnapshot(ctx context.Context, leader, addr string) ([]
 		}
 		return nil, &p
 	}
-	sealed, err := io.ReadAll(io.LimitReader(res.Body, apitype.MaxSnapshot+1))
+	sealed, err := apitype.ReadSnapshot(res.Body)
 	if err != nil {
 		return nil, err
 	}

@@ -1,8 +1,8 @@
 package admin
 
 import (
-	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/base/bounded"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/cli/progress"
@@ -112,18 +113,26 @@ func openBackup(c *cli.Context, path string) (*openedBackup, error) {
 		}
 		b.files, in = append(b.files, f), f
 	}
-	buffered := bufio.NewReader(in)
-	var err error
-	if head, _ := buffered.Peek(len(clusterbackup.Magic)); string(head) == clusterbackup.Magic {
-		err = b.readWithFiles(c.Context, path, buffered)
-	} else {
-		b.snapshot, err = fileio.ReadLimited(buffered, path, apitype.MaxSnapshot)
-	}
-	if err != nil {
+	if err := b.readBackup(c.Context, path, in); err != nil {
 		b.close()
 		return nil, err
 	}
 	return b, nil
+}
+
+// readBackup reads a backup with or without files from in.
+func (b *openedBackup) readBackup(ctx context.Context, path string, in io.Reader) error {
+	head, in, err := bounded.Peek(in, len(clusterbackup.Magic))
+	if string(head) == clusterbackup.Magic {
+		return b.readWithFiles(ctx, path, in)
+	}
+	if err == nil {
+		b.snapshot, err = apitype.ReadSnapshot(in)
+	}
+	if err != nil && !errors.As(err, new(*apitype.Problem)) {
+		return fmt.Errorf("cannot read %s: %w", path, err)
+	}
+	return err
 }
 
 // readWithFiles checks a backup with files. in reads it from its beginning.

@@ -11,6 +11,7 @@ import (
 	"github.com/google/renameio/v2"
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/base/bounded"
 	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/base/textutil/textfile"
 )
@@ -56,17 +57,12 @@ func Read(c *cli.Context, path string, limit int64) ([]byte, error) {
 		defer f.Close()
 		r = f
 	}
-	return ReadLimited(r, path, limit)
-}
-
-// ReadLimited reads the content of the file at path from r, up to a limit.
-func ReadLimited(r io.Reader, path string, limit int64) ([]byte, error) {
-	data, err := io.ReadAll(io.LimitReader(r, limit+1))
+	data, err := bounded.ReadAll(r, limit)
 	switch {
+	case errors.Is(err, bounded.ErrTooLarge):
+		return nil, fmt.Errorf("cannot use %s: it is larger than %d bytes", path, limit)
 	case err != nil:
 		return nil, fmt.Errorf("cannot read %s: %w", path, err)
-	case int64(len(data)) > limit:
-		return nil, fmt.Errorf("cannot use %s: it is larger than %d bytes", path, limit)
 	}
 	return data, nil
 }

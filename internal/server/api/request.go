@@ -17,6 +17,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/bounded"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/server/web"
@@ -149,7 +150,7 @@ func (j *bufferedRequest) readBody(w http.ResponseWriter, limit int64) *apitype.
 	}
 	rc := http.NewResponseController(w)
 	_ = rc.SetReadDeadline(time.Now().Add(bodyTimeout))
-	body, err := io.ReadAll(http.MaxBytesReader(w, j.r.Body, limit))
+	body, err := bounded.ReadAll(http.MaxBytesReader(w, j.r.Body, limit), limit)
 	var over *http.MaxBytesError
 	switch {
 	case errors.As(err, &over):
