@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -111,6 +112,40 @@ func TestSeveralPaths(t *testing.T) {
 		l.expect(t, verb+" lab/cup lab/pens lab/cup", 0, `^`+verb+` of lab/cup .*\n(rolling )?`+verb+` of lab/pens .*\n$`)
 	}
 	l.expect(t, "restart --outdated lab/cup lab/pens", 2, "more than one path")
+}
+
+// TestSeveralPathsAreCheckedForEachRefusal has a case for each reason for which the cluster refuses a start, a stop or a restart.
+func TestSeveralPathsAreCheckedForEachRefusal(t *testing.T) {
+	t.Parallel()
+	hold := t.TempDir() // the child ignores its stop signal, and exits when this folder is gone
+	slow := "{id: slow, run: [sh, -c, 'while test -d " + hold + "; do sleep 0.1; done'], stop_signal: WINCH, grace: 1m}"
+	const nested = "name: nest\nchildren:\n  - {id: job, run: 'true', schedule: '0 0 1 1 *'}\n  - {id: sup, supervisor: {strategy: one_for_one}, children: [{id: a, run: sleep 99}]}\n"
+	l := startLive(t, map[string]string{
+		"lab.yaml": twoSleepers, "nest.yaml": nested, "gone.yaml": "name: gone\nchildren: [" + slow + "]\n",
+	})
+	l.run(t, "apply lab.yaml nest.yaml gone.yaml --wait --stable-for 0s")
+	before := l.run(t, "events lab/cup")
+	refuses := func(verb, path, why string) {
+		t.Helper()
+		l.expect(t, verb+" lab/cup "+path, 1, `(?s)`+why+`.*nothing was changed`)
+	}
+	refuses("restart", "nest/job", "nest/job")
+	l.run(t, "stop nest/sup --wait")
+	refuses("restart", "nest/sup/a", "nest/sup")
+	l.run(t, "start nest --wait --stable-for 0s")
+	l.run(t, "pause nest")
+	refuses("restart", "nest", "paused")
+	l.run(t, "resume nest")
+	l.run(t, "stop nest --wait")
+	refuses("start", "nest/sup", "stopped")
+	l.run(t, "delete gone --yes")
+	refuses("stop", "gone", "deleted")
+	if err := os.Remove(hold); err != nil {
+		t.Fatal(err)
+	}
+	if after := l.run(t, "events lab/cup"); after != before {
+		t.Errorf("lab/cup was touched:\n%s", after)
+	}
 }
 
 // TestRefusalsSayWhatToDo covers requests that newcomers often make, and that cannot be carried out.

@@ -95,14 +95,8 @@ func isScaledDown(c *cli.Context, before []apitype.ChildStatus) bool {
 }
 
 // selectAtOrBelow returns the children that are at or below one of the paths.
-func selectAtOrBelow(children []apitype.ChildStatus, paths ...string) []apitype.ChildStatus {
-	isSelected := make(map[string]bool, len(paths))
-	for _, path := range paths {
-		isSelected[strings.TrimSuffix(path, "/")] = true
-	}
-	return slices.DeleteFunc(slices.Clone(children), func(ch apitype.ChildStatus) bool {
-		return !slices.ContainsFunc(append(childpath.WithAncestors(ch.Path), tree.TreeName(ch.Path)), func(path string) bool { return isSelected[path] })
-	})
+func selectAtOrBelow(children []apitype.ChildStatus, paths childpath.Set) []apitype.ChildStatus {
+	return slices.DeleteFunc(slices.Clone(children), func(ch apitype.ChildStatus) bool { return !paths.Covers(ch.Path) })
 }
 
 // waitUntilDone polls until the children have exited or stay ready, one of them fails, or the time is over.

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/cli/childpath"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
@@ -60,7 +61,7 @@ func PrintHeldPort(ctx context.Context, w io.Writer, cl *client.Client, ch apity
 	children := []apitype.ChildStatus{ch}
 	if ch.Supervisor {
 		t, _ := cl.Tree(ctx, tree.TreeName(ch.Path)) // the hint is optional
-		children = selectAtOrBelow(t.Children, ch.Path)
+		children = selectAtOrBelow(t.Children, childpath.NewSet(ch.Path))
 	}
 	i := slices.IndexFunc(children, isDownAfterCrash)
 	if i < 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/childpath"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/treefile"
@@ -124,12 +125,13 @@ func (e *ExitCheck) fetchChildren(ctx context.Context) (children []apitype.Child
 			children = append(children, t.Children...)
 		}
 	}
+	selected := childpath.NewSet(e.paths...)
 	for _, name := range listTreesOfPaths(e.paths) {
 		t, err := e.cl.Tree(ctx, name)
 		if err != nil && !connect.IsNotFound(err) {
 			return nil, err
 		}
-		children = append(children, selectAtOrBelow(t.Children, e.paths...)...)
+		children = append(children, selectAtOrBelow(t.Children, selected)...)
 	}
 	e.RecordProcesses(children)
 	return children, nil

@@ -1,9 +1,11 @@
 package childpath
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/tree"
 )
 
 // WithAncestors returns the supervisors between a path and its tree, followed by the path itself.
@@ -18,3 +20,20 @@ func WithAncestors(path string) (paths []string) {
 
 // AreInLine reports whether one of two paths is at or below the other.
 func AreInLine(a, b string) bool { return paths.IsWithin(b, a) || paths.IsWithin(a, b) }
+
+// Set is a set of paths. A lookup takes the same time for any number of paths.
+type Set map[string]bool
+
+// NewSet returns the set of some paths, which may end with a slash.
+func NewSet(paths ...string) Set {
+	s := make(Set, len(paths))
+	for _, path := range paths {
+		s[strings.TrimSuffix(path, "/")] = true
+	}
+	return s
+}
+
+// Covers reports whether path is at or below one of the paths in s.
+func (s Set) Covers(path string) bool {
+	return s[tree.TreeName(path)] || slices.ContainsFunc(WithAncestors(path), func(above string) bool { return s[above] })
+}

@@ -163,15 +163,19 @@ func WithClient(run func(c *cli.Context, cl *client.Client) error) cli.ActionFun
 func WithClientPrintingResult(run func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error)) cli.ActionFunc {
 	return WithClient(func(c *cli.Context, cl *client.Client) error {
 		done, err := run(c.Context, c, cl)
-		if err != nil {
-			return err
+		if err == nil {
+			PrintResult(c, done)
 		}
-		fmt.Fprintln(c.App.Writer, done.Message)
-		if len(done.Siblings) > 0 {
-			fmt.Fprintf(c.App.ErrWriter, "Its siblings were not restarted. A crash would also restart %s; add --group to include them.\n", console.ShortList(done.Siblings))
-		}
-		return nil
+		return err
 	})
+}
+
+// PrintResult prints the cluster's answer to a change.
+func PrintResult(c *cli.Context, done apitype.Done) {
+	fmt.Fprintln(c.App.Writer, done.Message)
+	if len(done.Siblings) > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "Its siblings were not restarted. A crash would also restart %s; add --group to include them.\n", console.ShortList(done.Siblings))
+	}
 }
 
 // PreviewTimeout limits the reads that only serve to describe the effects of a change.

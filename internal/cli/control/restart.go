@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -15,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/childpath"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -98,10 +98,10 @@ type restartingChildren struct {
 }
 
 func (r restartingChildren) selectWorkers(trees []apitype.TreeStatus) (workers []apitype.ChildStatus) {
+	selected := childpath.NewSet(r.paths...)
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			covers := func(path string) bool { return strings.HasPrefix(ch.Path+"/", path+"/") }
-			if !ch.Supervisor && ch.Job == nil && ch.Paused == nil && slices.ContainsFunc(r.paths, covers) {
+			if !ch.Supervisor && ch.Job == nil && ch.Paused == nil && selected.Covers(ch.Path) {
 				workers = append(workers, ch)
 			}
 		}

@@ -3,8 +3,6 @@ package control
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -14,7 +12,6 @@ import (
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
-	"github.com/selfware/selfware/view"
 )
 
 // StartCommand returns the command start.
@@ -49,36 +46,23 @@ func sendVerbToAll(c *cli.Context, verb string) error {
 			return fmt.Errorf("%w\nnothing was changed", err)
 		}
 	}
-	for i, path := range paths {
-		send := connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
-			return SendVerb(ctx, c, cl, verb, path)
-		})
-		if err := send(c); err != nil {
-			if rest := paths[i+1:]; len(rest) > 0 {
-				return fmt.Errorf("%w\nnot tried: %s", err, console.ShortList(rest))
+	var untried []string
+	send := connect.WithClient(func(c *cli.Context, cl *client.Client) error {
+		for i, path := range paths {
+			done, err := SendVerb(c.Context, c, cl, verb, path)
+			if err != nil {
+				untried = paths[i+1:]
+				return err
 			}
-			return err
+			connect.PrintResult(c, done)
 		}
+		return nil
+	})
+	err := send(c)
+	if len(untried) > 0 {
+		return fmt.Errorf("%w\nnot tried: %s", err, console.ShortList(untried))
 	}
-	return nil
-}
-
-// checkPaths returns an error if a path does not exist, or if a dry run of the operation is refused. A path
-// below an earlier path gets no dry run, because the earlier operation changes what is allowed for it.
-func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) error {
-	for i, path := range paths {
-		if _, err := cl.Why(c.Context, path); err != nil {
-			return err
-		}
-		if slices.ContainsFunc(paths[:i], func(earlier string) bool { return strings.HasPrefix(path, earlier+"/") }) {
-			continue
-		}
-		_, err := cl.DryRun(c.Context, view.Action{Operation: verb, Target: path, Group: c.Bool("group")})
-		if connect.IsRefused(err) { // other errors only mean that there is no dry run
-			return err
-		}
-	}
-	return nil
+	return err
 }
 
 // SendVerb sends an operation such as "restart" for a path. With --group the
