@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/base/textutil"
 )
 
@@ -149,7 +150,7 @@ func (c *Client) newHTTPRequest(ctx context.Context, base string, r request) (*h
 	}
 	c.setHeader(req.Header, r)
 	if r.stream != nil { // it stays unread if the request is refused, or the node cannot be reached
-		req.Body, req.ContentLength = io.NopCloser(r.stream), -1
+		req.Body, req.ContentLength = bulkio.Body(io.NopCloser(r.stream)), -1
 		req.Header.Set("Expect", "100-continue")
 	}
 	return req, nil

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/bulkio"
 )
 
 // Volumes lists the volumes, sorted by name.
@@ -64,7 +65,7 @@ func (c *Client) downloadArchive(ctx context.Context, path string, w io.Writer) 
 		return err
 	}
 	defer res.Body.Close()
-	_, err = io.Copy(w, res.Body)
+	_, err = bulkio.Copy(w, res.Body)
 	return err
 }
 

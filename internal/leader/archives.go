@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/tree"
@@ -170,7 +171,7 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 	archive, err := client.ExportVolume(ctx, name, volume.Generation, maxPause)
 	if err == nil {
 		defer archive.Close()
-		_, err = io.Copy(w, archive)
+		_, err = bulkio.Copy(w, archive)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot export %s from %s: %w", name, volume.HomeName, err)

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/restic"
 	"github.com/selfware/selfware/internal/storage/volume"
@@ -85,6 +86,6 @@ func (c *Coordinator) exportBackup(ctx context.Context, node, name string, expor
 		return false, err
 	}
 	defer archive.Close()
-	_, err = io.Copy(w, archive)
+	_, err = bulkio.Copy(w, archive)
 	return true, err
 }

@@ -33,7 +33,7 @@ func StreamAtomically(path string, write func(io.Writer) error) error {
 		return fmt.Errorf("cannot write %s: %w", path, err)
 	}
 	defer f.Cleanup()
-	if err := write(f); err != nil {
+	if err := write(&linux.WritebackFile{File: f.File}); err != nil {
 		return err
 	}
 	if err := f.CloseAtomicallyReplace(); err != nil {

@@ -64,7 +64,7 @@ func TestForwardedRefusalDoesNotWaitForTheUpload(t *testing.T) {
 			go io.Copy(io.Discard, conn.openBody())
 			synctest.Wait()
 			conn.WriteHeader(http.StatusConflict)
-			_ = copyBody(conn, strings.NewReader("refused"), true)
+			_ = copyBody(conn, strings.NewReader("refused"), bulk)
 		}))
 		began := time.Now()
 		_, _ = io.WriteString(client, "PUT / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 10\r\n\r\n")

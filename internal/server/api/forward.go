@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/textutil"
 )
@@ -283,7 +284,7 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 		return attemptResult{done: true}
 	}
 	writeAnswerHeader(w, res.StatusCode, res.Header)
-	if err := copyBody(w, res.Body, j.kind.isLongLived()); err != nil && j.kind != follow && j.r.Context().Err() == nil {
+	if err := copyBody(w, res.Body, j.kind); err != nil && j.kind != follow && j.r.Context().Err() == nil {
 		s.log.Debug("a forwarded answer broke off", "node", to.id, "path", j.r.URL.Path, "why", err)
 		panic(http.ErrAbortHandler) // the client must notice that the answer is incomplete
 	}
@@ -337,13 +338,17 @@ func (s *Server) watchLeader(ctx context.Context, cancel context.CancelCauseFunc
 }
 
 // copyBody copies a body; for a stream it flushes each piece at once.
-func copyBody(w http.ResponseWriter, body io.Reader, isStream bool) error {
-	if !isStream {
+func copyBody(w http.ResponseWriter, body io.Reader, k requestKind) error {
+	if !k.isLongLived() {
 		_, err := io.Copy(w, body)
 		return err
 	}
 	rc := http.NewResponseController(w)
-	buf := make([]byte, 32<<10)
+	size := 32 << 10
+	if k == bulk {
+		size = bulkio.BufferSize
+	}
+	buf := make([]byte, size)
 	for n := 0; ; {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout))
 		if _, err := w.Write(buf[:n]); err != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/bounded"
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/server/web"
@@ -216,7 +217,7 @@ func (j *bufferedRequest) copyForNode(ctx context.Context, from, to string) (*ht
 		}
 	}
 	if j.bulk != nil && j.r.ContentLength != 0 {
-		r.Body, r.GetBody, r.ContentLength = j.bulk.openBody(), nil, j.r.ContentLength
+		r.Body, r.GetBody, r.ContentLength = bulkio.Body(j.bulk.openBody()), nil, j.r.ContentLength
 		r.Header.Set("Expect", "100-continue")
 	}
 	if j.kind == write { // net/http itself repeats requests that have a key

@@ -6,19 +6,17 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"io/fs"
 	"math/rand/v2"
 	"net/http"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/tree"
@@ -47,17 +45,17 @@ func (m *Manager) serveExport(w http.ResponseWriter, r request) error {
 	if err := m.checkUnused(r.Context(), r.volume); err != nil {
 		return fmt.Errorf("cannot export %s: %w; stop its worker first", r.volume, err)
 	}
-	root, err := os.OpenRoot(Path(m.cfg.Place.Store, r.volume))
+	data, err := os.Open(Path(m.cfg.Place.Store, r.volume))
 	if err != nil {
 		return err
 	}
-	defer root.Close()
+	defer data.Close()
 	if _, err := m.cfg.Place.installedStamp(r.volume, r.generation); err != nil { // replaced before the lock was taken
 		return err
 	}
 	sendFrames(r.Context(), w, func(out io.Writer) error {
 		defer release() // before the reader sees the end, so that a start which follows the export does not wait
-		return pack(r.Context(), root, out)
+		return pack(r.Context(), data, out)
 	})
 	return nil
 }
@@ -82,12 +80,12 @@ func (m *Manager) exportSnapshot(ctx context.Context, v plan.Volume, maxPause ti
 
 // packFolder is like pack, for the path of the data.
 func packFolder(ctx context.Context, data string, out io.Writer) error {
-	root, err := os.OpenRoot(data)
+	dir, err := os.Open(data)
 	if err != nil {
 		return err
 	}
-	defer root.Close()
-	return pack(ctx, root, out)
+	defer dir.Close()
+	return pack(ctx, dir, out)
 }
 
 // copyForExport makes the passes of a backup that no plan has. This node is both its source and its target.
@@ -131,8 +129,7 @@ func (m *Manager) waitInstalled(ctx context.Context, name string, generation uin
 
 // packer writes a folder as a tar archive.
 type packer struct {
-	ctx  context.Context
-	root *os.Root
+	ctx context.Context
 	// out writes to raw. writeSparseFile writes to raw itself, between two entries of out.
 	out         *tar.Writer
 	raw         io.Writer
@@ -144,83 +141,89 @@ type packer struct {
 	buffer []byte
 }
 
-// pack writes the data of a volume as a tar archive, without its sockets.
-func pack(ctx context.Context, root *os.Root, w io.Writer) error {
-	record, err := readRecord(root.Name())
+// pack writes the data of a volume as a tar archive, without its sockets. It follows no link.
+func pack(ctx context.Context, data *os.File, w io.Writer) error {
+	record, err := readRecord(data.Name())
 	if err != nil {
 		return err
 	}
 	p := &packer{
-		ctx: ctx, root: root, out: tar.NewWriter(w), raw: w, topMode: record.TopMode,
-		linked: map[inode]string{}, buffer: make([]byte, folder.BlockSize),
+		ctx: ctx, out: tar.NewWriter(w), raw: w, topMode: record.TopMode,
+		linked: map[inode]string{}, buffer: make([]byte, bulkio.BufferSize),
 	}
-	if err := p.writeTree("."); err != nil {
+	if err := p.writeTree(int(data.Fd()), ".", "."); err != nil {
 		return err
 	}
 	return p.out.Close()
 }
 
-func (p *packer) writeTree(name string) error {
-	children, err := p.writeEntry(name)
+// writeTree writes the entry that is called name in the folder at, and everything below it.
+func (p *packer) writeTree(at int, name, entryPath string) error {
+	dir, err := p.writeEntry(at, name, entryPath)
+	var children []string
+	if dir != nil {
+		defer dir.Close()
+		children, err = dir.Readdirnames(0)
+	}
 	if err := cmp.Or(err, p.ctx.Err()); err != nil {
-		return fmt.Errorf("cannot export %q: %w", name, withoutPath(err))
+		return fmt.Errorf("cannot export %q: %w", entryPath, withoutPath(err))
 	}
 	slices.Sort(children)
 	for _, child := range children {
-		if err := p.writeTree(path.Join(name, child)); err != nil {
+		if err := p.writeTree(int(dir.Fd()), child, path.Join(entryPath, child)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// writeEntry writes one entry. For a folder, it returns the names in it.
-func (p *packer) writeEntry(name string) (children []string, err error) {
-	info, err := p.root.Lstat(name)
-	if err != nil || info.Mode().Type() == fs.ModeSocket {
+// writeEntry writes one entry. If that is a folder, it returns the open folder.
+func (p *packer) writeEntry(at int, name, entryPath string) (*os.File, error) {
+	var st unix.Stat_t
+	err := unix.Fstatat(at, name, &st, unix.AT_SYMLINK_NOFOLLOW)
+	kind := st.Mode & unix.S_IFMT
+	if err != nil || kind == unix.S_IFSOCK {
 		return nil, err
 	}
-	st := statOf(info)
-	h := &tar.Header{Format: tar.FormatPAX, Name: name, Mode: int64(st.Mode & 0o7777), Uid: int(st.Uid), Gid: int(st.Gid), ModTime: info.ModTime()}
-	if name == "." && p.topMode != nil {
+	h := &tar.Header{Format: tar.FormatPAX, Name: entryPath, Mode: int64(st.Mode & 0o7777), Uid: int(st.Uid), Gid: int(st.Gid), ModTime: time.Unix(st.Mtim.Unix())}
+	if entryPath == "." && p.topMode != nil {
 		h.Mode = int64(*p.topMode)
 	}
-	file := inode{st.Dev, st.Ino}
-	if first, seen := p.linked[file]; seen {
+	if first, seen := p.linked[inodeOf(&st)]; seen {
 		h.Typeflag, h.Linkname = tar.TypeLink, first
 		return nil, p.out.WriteHeader(h)
 	}
-	if st.Nlink > 1 && info.Mode()&(fs.ModeDir|fs.ModeDevice) == 0 { // an import leaves out devices, so nothing may link to them
-		p.linked[file] = name
+	// An import leaves out devices, so nothing may link to them.
+	if st.Nlink > 1 && kind != unix.S_IFDIR && kind != unix.S_IFCHR && kind != unix.S_IFBLK {
+		p.linked[inodeOf(&st)] = entryPath
 	}
-	if info.Mode().Type() == fs.ModeSymlink {
+	switch kind {
+	case unix.S_IFDIR:
+		return p.writeFolder(at, name, h, &st)
+	case unix.S_IFREG:
+		return nil, p.writeFile(at, name, h, &st)
+	case unix.S_IFLNK:
 		h.Typeflag = tar.TypeSymlink
-		h.Linkname, err = p.root.Readlink(name)
-		if err != nil {
+		if h.Linkname, err = readLinkAt(at, name); err != nil {
 			return nil, err
 		}
 		return nil, p.out.WriteHeader(h)
 	}
-	if info.Mode()&(fs.ModeNamedPipe|fs.ModeDevice) != 0 {
-		return nil, p.writeSpecial(h, st)
-	}
-	f, err := p.root.OpenFile(name, os.O_RDONLY|unix.O_NONBLOCK, 0)
+	return nil, p.writeSpecial(pathInOpenFolder(at, name), h, &st)
+}
+
+// writeFolder writes the header of a folder, and returns the open folder.
+func (p *packer) writeFolder(at int, name string, h *tar.Header, st *unix.Stat_t) (*os.File, error) {
+	dir, e, err := openEntry(at, name, h.Name, folder.Dir, st)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	xattrs, err := readXattrs(int(f.Fd()))
-	if err != nil {
+	h.Typeflag, h.Name, h.PAXRecords = tar.TypeDir, h.Name+"/", recordsOf(e.Xattrs)
+	if err := p.out.WriteHeader(h); err != nil {
+		dir.Close()
 		return nil, err
 	}
-	h.PAXRecords = recordsOf(xattrs)
-	if info.IsDir() {
-		h.Typeflag, h.Name = tar.TypeDir, name+"/"
-		children, err = f.Readdirnames(0)
-		return children, cmp.Or(err, p.out.WriteHeader(h))
-	}
-	h.Typeflag, h.Size = tar.TypeReg, info.Size()
-	return nil, p.writeFile(h, f)
+	return dir, nil
 }
 
 func recordsOf(xattrs []folder.Xattr) map[string]string {
@@ -232,8 +235,8 @@ func recordsOf(xattrs []folder.Xattr) map[string]string {
 }
 
 // writeSpecial writes a pipe or a device.
-func (p *packer) writeSpecial(h *tar.Header, st *syscall.Stat_t) error {
-	xattrs, err := readXattrsOfPath(filepath.Join(p.root.Name(), h.Name))
+func (p *packer) writeSpecial(full string, h *tar.Header, st *unix.Stat_t) error {
+	xattrs, err := readXattrsOfPath(full)
 	if err != nil {
 		return err
 	}
@@ -242,13 +245,21 @@ func (p *packer) writeSpecial(h *tar.Header, st *syscall.Stat_t) error {
 	return p.out.WriteHeader(h)
 }
 
-func (p *packer) writeFile(h *tar.Header, f *os.File) error {
-	regions, err := listDataRegions(f, h.Size, maxRegions)
+func (p *packer) writeFile(at int, name string, h *tar.Header, st *unix.Stat_t) error {
+	f, e, err := openEntry(at, name, h.Name, folder.File, st)
 	if err != nil {
 		return err
 	}
-	if h.Size-totalSize(regions) >= minSavedBytes {
-		return p.writeSparseFile(h, f, regions)
+	defer f.Close()
+	h.Typeflag, h.Size, h.PAXRecords = tar.TypeReg, st.Size, recordsOf(e.Xattrs)
+	if h.Size >= minSavedBytes {
+		regions, err := listDataRegions(f, h.Size, maxRegions)
+		if err != nil {
+			return err
+		}
+		if h.Size-totalSize(regions) >= minSavedBytes {
+			return p.writeSparseFile(h, f, regions)
+		}
 	}
 	if err := p.out.WriteHeader(h); err != nil {
 		return err

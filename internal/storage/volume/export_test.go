@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"errors"
+	"fmt"
 	"io/fs"
 	"math"
 	"os"
@@ -15,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/test/need"
 )
 
@@ -26,11 +28,8 @@ func (c *testCluster) newData() string {
 }
 
 func (c *testCluster) packData(data string) []byte {
-	root, err := os.OpenRoot(data)
-	c.must(err)
-	defer root.Close()
 	var archive bytes.Buffer
-	c.must(pack(c.Context(), root, &archive))
+	c.must(packFolder(c.Context(), data, &archive))
 	return archive.Bytes()
 }
 
@@ -79,6 +78,34 @@ func TestSparseFilesStaySmall(t *testing.T) {
 		t.Fatalf("GNU tar: %v: %s", err, output)
 	}
 	c.expectTree("after GNU tar", extracted, want)
+}
+
+// TestImportKeepsZerosAtTheEndOfFiles also checks that an entry replaces an earlier one of its name, and is not written through it.
+func TestImportKeepsZerosAtTheEndOfFiles(t *testing.T) {
+	c := &testCluster{T: t}
+	outside := filepath.Join(t.TempDir(), "outside")
+	var archive bytes.Buffer
+	out, want := tar.NewWriter(&archive), map[string][]byte{}
+	for _, size := range []int{0, 1, holeSize + 1, bulkio.BufferSize, bulkio.BufferSize + 1} {
+		for _, filled := range []int{0, min(1, size), min(bulkio.BufferSize, size)} {
+			name, content := fmt.Sprint(filled, " of ", size), append(bytes.Repeat([]byte("x"), filled), make([]byte, size-filled)...)
+			c.must(out.WriteHeader(&tar.Header{Typeflag: tar.TypeSymlink, Name: name, Linkname: outside}))
+			c.must(out.WriteHeader(&tar.Header{Name: name, Size: int64(size), Mode: 0o600}))
+			_, err := out.Write(content)
+			c.must(err)
+			want[name] = content
+		}
+	}
+	c.must(out.Close())
+	data := c.unpackData(archive.Bytes())
+	for name, content := range want {
+		if got, err := os.ReadFile(filepath.Join(data, name)); err != nil || !bytes.Equal(got, content) {
+			t.Errorf("%s has %d bytes, %v", name, len(got), err)
+		}
+	}
+	if _, err := os.Lstat(outside); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("a file was written through a link: %v", err)
+	}
 }
 
 func TestTooManyRegionsIncludeTheSmallestHoles(t *testing.T) {

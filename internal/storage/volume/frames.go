@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/base/wait"
 )
 
@@ -69,7 +70,7 @@ func sendFrames(ctx context.Context, w http.ResponseWriter, produce func(io.Writ
 			_ = frames.writeFrame(frameData, nil) // produce meets the same error
 		}
 	})
-	buffer := bufio.NewWriterSize(frames, 256<<10)
+	buffer := bufio.NewWriterSize(frames, bulkio.BufferSize)
 	err := produce(buffer)
 	if err == nil {
 		err = buffer.Flush()

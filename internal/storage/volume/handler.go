@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/selfware/selfware/internal/base/bulkio"
 )
 
 // Prefix begins the paths of all requests that Manager.Handler serves.
@@ -116,7 +118,7 @@ func addressOf(base, operation, name string, generation uint64) string {
 // Import sends a tar archive, plain or compressed with gzip, to the target of the import with this generation. base is
 // the URL of that node's store, without a path. Import returns nil when the transfer is Ready; it is not committed yet.
 func Import(ctx context.Context, client *http.Client, base string, generation uint64, archive io.Reader) error {
-	body, err := callStore(ctx, client, http.MethodPost, addressOf(base, "import", "", generation), io.NopCloser(archive))
+	body, err := callStore(ctx, client, http.MethodPost, addressOf(base, "import", "", generation), bulkio.Body(io.NopCloser(archive)))
 	if err != nil {
 		return err
 	}

@@ -192,14 +192,18 @@ func (s *scanner) addEntry(at int, name, entryPath string) (*os.File, error) {
 	return nil, err
 }
 
-func (s *scanner) addSymlink(at int, name string, e folder.Entry) error {
-	target := make([]byte, unix.PathMax)
-	n, err := unix.Readlinkat(at, name, target)
+func (s *scanner) addSymlink(at int, name string, e folder.Entry) (err error) {
+	e.Target, err = readLinkAt(at, name)
 	if err == nil {
-		e.Target = string(target[:n])
 		s.entries = append(s.entries, e)
 	}
 	return err
+}
+
+func readLinkAt(at int, name string) (string, error) {
+	target := make([]byte, unix.PathMax)
+	n, err := unix.Readlinkat(at, name, target)
+	return string(target[:max(n, 0)]), err
 }
 
 func (s *scanner) addSpecial(at int, name, entryPath string, st *unix.Stat_t) error {

@@ -5,7 +5,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -19,8 +18,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/klauspost/compress/gzip"
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/base/bulkio"
+	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/storage/folder"
 )
@@ -59,7 +61,7 @@ func unpack(ctx context.Context, root string, r io.Reader, free func() (int64, e
 	}
 	u := &unpacker{
 		ctx: ctx, root: root, space: spaceGuard{free: free}, progress: progress,
-		folders: map[string]*tar.Header{".": nil}, devices: map[string]bool{}, buffer: make([]byte, folder.BlockSize),
+		folders: map[string]*tar.Header{".": nil}, devices: map[string]bool{}, buffer: make([]byte, bulkio.BufferSize),
 	}
 	entries := tar.NewReader(noEOFReader{plain})
 	for {
@@ -87,7 +89,7 @@ func unpack(ctx context.Context, root string, r io.Reader, free func() (int64, e
 }
 
 func decompress(r io.Reader) (io.Reader, error) {
-	buffered := bufio.NewReaderSize(r, folder.BlockSize)
+	buffered := bufio.NewReaderSize(r, bulkio.BufferSize)
 	magic, err := buffered.Peek(3)
 	switch {
 	case len(magic) == 0 && errors.Is(err, io.EOF):
@@ -184,20 +186,27 @@ func (u *unpacker) writeEntry(h *tar.Header, content io.Reader) error {
 	}
 	delete(u.devices, name)
 	full := filepath.Join(u.root, name)
+	err = u.createEntry(full, h, content)
+	if errors.Is(err, unix.EEXIST) { // the archive has an earlier entry of this name
+		err = cmp.Or(unix.Unlink(full), u.createEntry(full, h, content))
+	}
+	if err != nil || h.Typeflag == tar.TypeLink {
+		return err
+	}
+	return applyHeader(full, h)
+}
+
+// createEntry creates an entry that is not a folder. If the name is taken, it reads nothing and fails with EEXIST.
+func (u *unpacker) createEntry(full string, h *tar.Header, content io.Reader) error {
 	switch h.Typeflag {
 	case tar.TypeLink:
 		return u.link(h.Linkname, full)
 	case tar.TypeSymlink:
-		err = os.Symlink(h.Linkname, full)
+		return os.Symlink(h.Linkname, full)
 	case tar.TypeFifo:
-		err = createSpecial(full, &folder.Entry{Kind: folder.Pipe})
-	default:
-		err = u.writeFile(full, h.Size, content)
+		return createSpecial(full, &folder.Entry{Kind: folder.Pipe})
 	}
-	if err != nil {
-		return err
-	}
-	return applyHeader(full, h)
+	return u.writeFile(full, h.Size, content)
 }
 
 func (u *unpacker) makeFolder(name string) error {
@@ -218,18 +227,12 @@ func (u *unpacker) makeFolder(name string) error {
 	return err
 }
 
-// makeRoomFor creates the parents of an entry that is not a folder, and removes an earlier entry of that name.
+// makeRoomFor creates the parents of an entry that is not a folder, and reserves its space.
 func (u *unpacker) makeRoomFor(name string) error {
 	if _, exists := u.folders[name]; exists {
 		return errors.New("a folder has the same name")
 	}
-	if err := cmp.Or(u.makeFolder(path.Dir(name)), u.space.take(entryCost)); err != nil {
-		return err
-	}
-	if err := unix.Unlink(filepath.Join(u.root, name)); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
+	return cmp.Or(u.makeFolder(path.Dir(name)), u.space.take(entryCost))
 }
 
 func (u *unpacker) link(target, full string) error {
@@ -244,21 +247,27 @@ func (u *unpacker) link(target, full string) error {
 }
 
 func (u *unpacker) writeFile(full string, size int64, content io.Reader) (err error) {
-	f, err := os.OpenFile(full, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	// os.OpenFile would take five more system calls, to find out that a file cannot be polled.
+	fd, err := unix.Open(full, unix.O_WRONLY|unix.O_CREAT|unix.O_EXCL|unix.O_CLOEXEC, 0o600)
 	if err != nil {
 		return err
 	}
+	f := os.NewFile(uintptr(fd), full)
 	defer func() { err = cmp.Or(err, f.Close()) }()
-	if err := f.Truncate(size); err != nil {
-		return err
-	}
-	for offset := int64(0); offset < size; offset += folder.BlockSize {
-		block := u.buffer[:min(folder.BlockSize, size-offset)]
+	out := &linux.WritebackFile{File: f}
+	for offset := int64(0); offset < size; offset += bulkio.BufferSize {
+		block := u.buffer[:min(bulkio.BufferSize, size-offset)]
 		if _, err := io.ReadFull(content, block); err != nil || u.ctx.Err() != nil {
 			return cmp.Or(err, u.ctx.Err())
 		}
+		mayEndInHole := size > bulkio.BufferSize || block[len(block)-1] == 0
+		if offset == 0 && mayEndInHole {
+			if err := f.Truncate(size); err != nil {
+				return err
+			}
+		}
 		u.progress(int64(len(block)))
-		if err := u.writeWithHoles(f, block, offset); err != nil {
+		if err := u.writeWithHoles(out, block, offset); err != nil {
 			return err
 		}
 	}
@@ -266,7 +275,7 @@ func (u *unpacker) writeFile(full string, size int64, content io.Reader) (err er
 }
 
 // writeWithHoles writes data to a hole of a file, and skips the pages that have only zeros.
-func (u *unpacker) writeWithHoles(f *os.File, data []byte, offset int64) error {
+func (u *unpacker) writeWithHoles(f io.WriterAt, data []byte, offset int64) error {
 	for start := 0; start < len(data); {
 		end := start
 		for end < len(data) && !isZero(data[end:min(end+holeSize, len(data))]) {

@@ -10,6 +10,7 @@ import (
 	"net/http/httputil"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/internal/base/lentbody"
 	"github.com/selfware/selfware/internal/base/netconn"
@@ -95,10 +96,10 @@ func newProxy(dial func(context.Context) (net.Conn, error), log *slog.Logger) (p
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.Scheme, r.Out.URL.Host = "http", "store"
 			if r.Out.Body != nil {
-				r.Out.Body = &finishedBody{ReadCloser: r.Out.Body}
+				r.Out.Body = bulkio.Body(&finishedBody{ReadCloser: r.Out.Body})
 			}
 		},
-		Transport: transport, FlushInterval: -1, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		Transport: transport, FlushInterval: -1, BufferPool: bulkio.Pool{}, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
 			http.Error(w, err.Error(), http.StatusBadGateway)
 		},
