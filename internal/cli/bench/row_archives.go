@@ -1,0 +1,93 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+)
+
+const (
+	archiveRounds         = 5
+	archiveLargeFileBytes = 60 * megabyte
+	archiveSmallFiles     = 20_000
+)
+
+// rowArchives is row (x5): volumes import and volumes export, beside tar.
+func (l *lab) rowArchives(ctx context.Context) error {
+	if _, err := exec.LookPath("tar"); err != nil {
+		l.logProgress("  not measured: tar is not installed")
+		return nil
+	}
+	// Each round keeps two folders and two archives, because deleting them would slow down the next round.
+	fits, err := l.hasDiskForVolumes(4 * (archiveRounds + 1) * int64(l.scaleSize(350*megabyte, 1)))
+	if !fits {
+		return err
+	}
+	return l.withStores(ctx, func(c *realCluster) error {
+		large := newBuild(filepath.Join(c.dir, "large"))
+		small, err := writeManyFiles(filepath.Join(c.dir, "small"), l.scaleSize(archiveSmallFiles, 1))
+		if err := errors.Join(err, large.addNoise("data", largeFiles, l.scaleSize(archiveLargeFileBytes, 1))); err != nil {
+			return err
+		}
+		if err := l.measureArchives(ctx, c, large, largeFiles); err != nil {
+			return err
+		}
+		return l.measureArchives(ctx, c, small, len(small.textFiles))
+	})
+}
+
+// measureArchives imports and exports b on the leader, in turns with tar.
+func (l *lab) measureArchives(ctx context.Context, c *realCluster, b *build, fileCount int) error {
+	s, err := c.waitUntilHealthy(ctx)
+	if err != nil {
+		return err
+	}
+	leader, archive := c.nodeByName(s.Cluster.Leader), b.dir+".tar"
+	if _, err := runCommand(newCommand(ctx, "tar", "-C", b.dir, "-cf", archive, "."), nil); err != nil {
+		return err
+	}
+	var imports, extractions, exports, creations []float64
+	for round := range archiveRounds {
+		dir := fmt.Sprintf("%s-%d", b.dir, round)
+		volume, exported := "archives/"+filepath.Base(dir), dir+"-exported.tar"
+		for _, step := range []struct {
+			samples *[]float64
+			cmd     *exec.Cmd
+		}{
+			{&extractions, newCommand(ctx, "sh", "-c", `mkdir "$1" && tar -C "$1" -xf "$2" && sync -f "$1"`, "sh", dir, archive)},
+			{&imports, c.newClientCommand(ctx, leader.dir, "volumes", "import", volume, archive, "--node", leader.name)},
+			{&creations, newCommand(ctx, "sh", "-c", `tar -C "$1" -cf "$1.tar" . && sync "$1.tar"`, "sh", dir)},
+			{&exports, c.newClientCommand(ctx, leader.dir, "volumes", "export", volume, exported)},
+		} {
+			took, err := c.timeCommand(step.cmd)
+			if err != nil {
+				return err
+			}
+			*step.samples = append(*step.samples, took)
+		}
+		if info, err := os.Stat(exported); err != nil || info.Size() < b.size {
+			return errors.Join(fmt.Errorf("the export of %s lacks data", volume), err)
+		}
+	}
+	what, want := fmt.Sprintf("%d files with %s", fileCount, b.describe()), goal{stat: byMedian, maxRatio: 1.5}
+	l.addResult(Result{
+		Row: "x5", What: "volumes import of " + what, Unit: "ms", Floor: "tar -x, and a sync of the file system",
+		Bare: summarize(extractions), Ours: summarize(imports), goal: want,
+	})
+	l.addResult(Result{
+		Row: "x5", What: "volumes export of " + what, Unit: "ms", Floor: "tar -c, and a sync of the archive",
+		Bare: summarize(creations), Ours: summarize(exports), goal: want,
+	})
+	return nil
+}
+
+// timeCommand flushes the disk, and then returns the milliseconds that a command takes.
+func (c *realCluster) timeCommand(cmd *exec.Cmd) (float64, error) {
+	return c.timeAfterFlush(func() error {
+		_, err := runCommand(cmd, nil)
+		return err
+	})
+}
