@@ -17,6 +17,14 @@ func (c *Client) Backups(ctx context.Context, volume string, copiesOnly bool) (a
 	return callJSON[apitype.Backups](ctx, c, request{method: http.MethodGet, path: "/v1/backups", query: query, read: true, noTimeout: true})
 }
 
+// SearchBackups lists the last backups that other clusters have made of the new volumes of a tree file, which need not be
+// applied. It asks the file's repositories, which may take a minute. Config.Timeout does not apply.
+func (c *Client) SearchBackups(ctx context.Context, text string) (apitype.Backups, error) {
+	return callJSON[apitype.Backups](ctx, c, request{
+		method: http.MethodPost, path: "/v1/backups/search", body: []byte(markFile(text)), contentType: "application/yaml", read: true, noTimeout: true,
+	})
+}
+
 // StartRun is like RunJob, with the options of a backup.
 func (c *Client) StartRun(ctx context.Context, run apitype.RunJob) (apitype.JobRun, error) {
 	return postJSON[apitype.JobRun](ctx, c, "/v1/runs", run)

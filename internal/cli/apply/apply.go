@@ -137,6 +137,8 @@ type applyRequest struct {
 	deployed  deployedTrees
 	// approve is called before the upload and again after it. It returns the tag that the tree must have, or "".
 	approve func(*upload.Deploy) (tag string, err error)
+	// beforeSearch, if set, is called after the upload, before the repositories of new volumes are asked for earlier backups.
+	beforeSearch func() error
 	// beforeSubmit, if set, is called after the upload, before each attempt to apply the trees.
 	beforeSubmit func() error
 	// afterSubmit, if set, is called when the trees are applied.
@@ -153,6 +155,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	var done apitype.Done
 	var applied []string
 	var repeatedPauses []applynote.Note
+	hasCheckedVolumes := false
 	backups := listAddedBackups(c.Context, cl, treefile.ParseAll(treefile.ListTexts(r.files)))
 	err := r.applyWithFiles(c, cl, func(cl *client.Client, tag string, texts []string) (err error) {
 		applied = texts
@@ -162,6 +165,12 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 		if plans == nil { // a repeated attempt may find the change already made
 			plans = previewApply(c.Context, cl, texts)
 			repeatedPauses = r.deployed.listRepeatedPauseNotes(c.Context, cl, treefile.ParseAll(texts), plans)
+		}
+		if !hasCheckedVolumes {
+			if err := r.checkNewVolumes(c, cl, texts, plans); err != nil {
+				return err
+			}
+			hasCheckedVolumes = true
 		}
 		if r.beforeSubmit != nil {
 			if err := r.beforeSubmit(); err != nil {
@@ -191,6 +200,19 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 		return nil
 	}
 	return r.waitForDeploy(c, cl, submittedDeploy{done: done, texts: applied, plans: plans, backups: backups})
+}
+
+// checkNewVolumes calls confirmEmptyVolumes, unless the plans say that the cluster will refuse the deploy anyway.
+func (r applyRequest) checkNewVolumes(c *cli.Context, cl *client.Client, texts []string, plans []apitype.Plan) error {
+	if slices.ContainsFunc(plans, func(p apitype.Plan) bool { return p.Refusal != "" }) {
+		return nil
+	}
+	if r.beforeSearch != nil {
+		if err := r.beforeSearch(); err != nil {
+			return err
+		}
+	}
+	return confirmEmptyVolumes(c, cl, texts)
 }
 
 // formatAnswer returns the answer to the apply of files, without the advice that earlier deploys have given.

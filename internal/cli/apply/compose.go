@@ -121,6 +121,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *treefile.ComposeInput, 
 	request.names, request.files = []string{d.Tree.Name}, d.files
 	request.deployed = fetchDeployedTrees(c.Context, cl, request.names)
 	request.approve = d.approveDeploy
+	request.beforeSearch = d.updateBackupSecrets
 	request.beforeSubmit = d.updateSecrets
 	request.afterSubmit = d.startFinishedServers
 	request.isCompose = true
@@ -155,17 +156,24 @@ func (d *composeDeploy) explainFailure(err error) error {
 	return err
 }
 
-// updateSecrets sets the secrets that the cluster already has. A token for one tree may not set those of backups.
+// updateSecrets sets the secrets that the cluster already has.
 func (d *composeDeploy) updateSecrets() error {
+	if err := d.updateBackupSecrets(); err != nil {
+		return err
+	}
+	return d.setSecrets(slices.Sorted(maps.Keys(d.secrets)))
+}
+
+// updateBackupSecrets sets the secrets of backups, which restart nothing. A token for one tree may not set them.
+func (d *composeDeploy) updateBackupSecrets() error {
 	ofBackups := slices.DeleteFunc(slices.Sorted(maps.Keys(d.secrets)), func(name string) bool { return !d.IsBackupSecret(name) })
 	err := d.setSecrets(ofBackups)
 	if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer && p.Code == apitype.CodeForbidden {
 		d.printNote("only an administrator may set the secrets of backups, so these keep their values: " + textutil.AndList(ofBackups))
 		maps.DeleteFunc(d.secrets, func(name string, _ []byte) bool { return d.IsBackupSecret(name) })
-	} else if err != nil {
-		return err
+		return nil
 	}
-	return d.setSecrets(slices.Sorted(maps.Keys(d.secrets)))
+	return err
 }
 
 // setSecrets sets some of the project's secrets. A secret that keeps its value restarts nothing.

@@ -20,8 +20,8 @@ import (
 
 // routesWithoutEvent has the routes that are no GET and add no event of their own, with the reason.
 var routesWithoutEvent = map[string]string{
-	"plan plan-trees plan-upload plan-room dry-run read-blocks test-notify connect": "they change nothing",
-	"begin-upload upload-blocks finish-upload stage-files":                          "they have no effect until an apply",
+	"search-backups plan plan-trees plan-upload plan-room dry-run read-blocks test-notify connect": "they change nothing",
+	"begin-upload upload-blocks finish-upload stage-files":                                         "they have no effect until an apply",
 	"login enroll": "the caller has no name yet",
 }
 

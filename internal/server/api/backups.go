@@ -48,6 +48,7 @@ func (s *Server) addBackupRoutes() {
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-backup", "/v1/backups/{name}", "volumes", "Delete the copy of a volume that a node has as its backup"), s.removeBackup)
 	s.addRestoreOfVolumesRoutes()
 	s.addBackupExportRoute()
+	s.addBackupSearchRoute()
 }
 
 func (s *Server) getBackups(ctx context.Context, in *backupsInput) (*answer[apitype.Backups], error) {

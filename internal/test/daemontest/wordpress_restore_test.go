@@ -103,7 +103,7 @@ func (b *blog) restoreFromRepository() {
 	}
 	b.formCluster()
 	b.expect("sw access ca", "CERTIFICATE") // a new cluster refuses secrets until it has made its keys
-	b.operateInProject(setBackupPassword+"; sw apply blog.yaml --wait", 0)
+	b.operateInProject(setBackupPassword+"; sw apply blog.yaml --wait --yes", 0) // it starts with empty volumes
 	b.operate("sw volumes backups", 0)
 	for _, volume := range []string{blogDBVolume, blogHTMLVolume} {
 		b.operate("sw volumes restore "+volume+" --yes", 0)

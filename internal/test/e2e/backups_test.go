@@ -205,3 +205,41 @@ func TestNewVolumeNamesTheBackupsOfTwoEarlierVolumes(t *testing.T) {
 	c.run("volumes", "restore", offered[0][1], "--yes")
 	c.expect("production", "volumes", "export", counterVolume)
 }
+
+func TestNewClusterDoesNotServeAnEmptyVolume(t *testing.T) {
+	need.Program(t, "restic")
+	const web = ", {id: web, run: sleep 1000}"
+	repository := t.TempDir()
+	shop := func(password, others string) string {
+		return fmt.Sprintf("name: shop\nchildren: [{id: db, run: sleep 1000, volumes: [data], "+
+			"backup: {schedule: manual, check: false, max_pause: 20s, to: %q, env: {RESTIC_PASSWORD: %s}}}%s]", repository, password, others)
+	}
+	lost := newCounterCluster(t, 1)
+	lost.Submit(shop("right", web), "--wait", "--stable-for=0s") // the repository does not exist yet
+	lost.run("exec", counterPath, "--", "sh", "-c", "echo apples >$VOLUME_DATA/orders")
+	lost.backUp()
+	lost.run("delete", "shop", "--purge", "--yes")
+	lost.Submit(shop("right", web)) // this cluster was asked to remove the data
+	lost.StopAll()
+
+	c := &counterCluster{cluster: &cluster{lab.StartCluster(t, lab.Config{Nodes: 1, Profile: "lan"})}, shared: t.TempDir()}
+	expectRefusal := func(why, text string) {
+		t.Helper()
+		c.writeFile(c.shared, "shop.yaml", text)
+		c.refuses(why, "apply", filepath.Join(c.shared, "shop.yaml"), "--data", c.Nodes[0].Dir)
+	}
+	expectRefusal("wrong password", shop("wrong", web))
+	expectRefusal("volumes restore shop/data", shop("right", web))
+	if out := c.run("volumes"); strings.Contains(out, counterVolume) {
+		t.Fatalf("a refused deploy has created the volume:\n%s", out)
+	}
+	c.Submit(shop("right", web), "--yes")
+	c.Submit(shop("right", web+", {id: mail, run: sleep 1000}")) // the empty start was accepted once
+	c.run("delete", "shop", "--purge", "--yes")
+
+	c.Submit(shop("right", ""), "--wait", "--stable-for=0s")
+	expectRefusal("volumes restore shop/data", shop("right", web))
+	c.run("volumes", "restore", counterVolume, "--yes")
+	c.Submit(shop("right", web))
+	c.expect("apples", "volumes", "export", counterVolume)
+}

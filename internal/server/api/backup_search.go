@@ -1,0 +1,91 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/storage/restic"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file searches the repositories of a tree file that is not applied yet, as after the loss of a whole cluster.
+
+// backupSearchInput needs rights for all trees, because restic runs with the file's settings and the node's own rights.
+type backupSearchInput struct{ File }
+
+func (s *Server) addBackupSearchRoute() {
+	search := newOperation(http.MethodPost, "search-backups", "/v1/backups/search", "volumes", "List the backups that other clusters have made of the new volumes of a tree file")
+	search.Description = "A volume is new if it does not exist, or began empty within the last week. The list has the last backup of each earlier volume."
+	addRoute(s, await, access.Admin, search, s.searchBackups)
+}
+
+func (s *Server) searchBackups(ctx context.Context, in *backupSearchInput) (*answer[apitype.Backups], error) {
+	file, err := parseTreeFile("tree.yaml", in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.checkVolumesWork(); err != nil {
+		return nil, err
+	}
+	var byRepository map[string][]string
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { byRepository = groupNewVolumesByRepository(v, &file) })
+	ctx, cancel := context.WithTimeoutCause(ctx, repositoryTimeout, errors.New("the repository has not answered in time"))
+	defer cancel()
+	list, settings := apitype.Backups{Backups: []apitype.Backup{}, Jobs: []apitype.BackupJob{}}, file.BackupsByVolume()
+	for _, repository := range sortedKeys(byRepository) {
+		volumes := byRepository[repository]
+		snapshots, err := s.cfg.Shipping.ListSnapshotsOfOtherClusters(ctx, volumes[0], settings[declaredName(volumes[0])])
+		if err != nil {
+			list.Faults = append(list.Faults, fmt.Sprintf("cannot read the repository of %s: %v", nameVolumes(volumes), err))
+		}
+		for _, volume := range volumes {
+			list.Backups = append(list.Backups, describeLastSnapshots(snapshots, volume)...)
+		}
+	}
+	return &answer[apitype.Backups]{Body: list}, nil
+}
+
+// groupNewVolumesByRepository returns the names of a file's new volumes, without instances, by backup.to. A volume of several
+// instances is new only if each of them is.
+func groupNewVolumesByRepository(v fsm.View, file *tree.Spec) map[string][]string {
+	byRepository, settings, existing := make(map[string][]string), file.BackupsByVolume(), v.Volumes()
+	for _, declared := range sortedKeys(settings) {
+		name, backup := file.Name+"/"+declared, settings[declared]
+		hasData := func(volume fsm.Volume) bool {
+			return paths.IsWithin(volume.Name, name) && !volumestatus.IsNew(volume, time.Now())
+		}
+		if backup != nil && backup.To != "" && !slices.ContainsFunc(existing, hasData) {
+			byRepository[backup.To] = append(byRepository[backup.To], name)
+		}
+	}
+	return byRepository
+}
+
+// describeLastSnapshots returns the last snapshot of each volume that has had a name, or was an instance of that name.
+func describeLastSnapshots(oldestFirst []restic.Snapshot, name string) (last []apitype.Backup) {
+	isSeen := make(map[string]bool)
+	for _, s := range slices.Backward(oldestFirst) {
+		if !paths.IsWithin(s.Volume, name) || isSeen[s.Identity] {
+			continue
+		}
+		isSeen[s.Identity] = true
+		cluster, id, created := s.SplitIdentity()
+		b := describeSnapshot(s, nil)
+		b.Earlier, b.Other = true, apitype.OtherVolume{ID: restic.NameInCluster(cluster, id), Created: created.Time(), Rival: true}
+		last = append(last, b)
+	}
+	slices.Reverse(last)
+	return last
+}
