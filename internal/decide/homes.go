@@ -15,8 +15,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file refuses a tree file whose placement keys rule out the node that a running worker cannot leave, because it has
-// volumes or move_after: never. The update would stop the worker, and nothing could take its place.
+// This file refuses a tree file whose placement keys rule out all nodes for a running worker, or the node that it cannot leave
+// because it has volumes or move_after: never. The update would stop the worker, and nothing could take its place.
 
 // CheckPlacement returns an error if a tree file would keep a child from starting on the only nodes that it may use.
 func CheckPlacement(v fsm.View, next *tree.Spec) error {
@@ -28,7 +28,8 @@ func CheckPlacementOfRollback(v fsm.View, previous *tree.Spec) error {
 	return cmp.Or(checkPinsOfRollback(v, previous), checkHomes(v, previous))
 }
 
-// checkHomes follows the update in the order of the file. It assumes that a changed worker which is free to move makes way.
+// checkHomes follows the update in the order of the file. It assumes that a changed worker which is free to move makes way,
+// so it looks for the nodes of such workers last.
 func checkHomes(v fsm.View, next *tree.Spec) error {
 	t := v.Tree(next.Name)
 	if t == nil {
@@ -58,14 +59,77 @@ func checkHomes(v fsm.View, next *tree.Spec) error {
 			staying[child] = append(staying[child], r)
 		}
 	}
+	movable := make(map[string][]tree.Request)
 	for _, child := range changed {
 		for _, r := range staying[child] {
-			if why := whyHomeRefuses(v, nodes[v.Where()[r.Path]], r, after[child]); why != "" {
+			home := nodes[v.Where()[r.Path]]
+			home.remove(r)
+			if v.TieToVolumes(&r) != "" {
+				continue
+			}
+			if !mustStay(v, r, after[child]) {
+				movable[child] = append(movable[child], r)
+			} else if why := whyHomeRefuses(v, home, r, after[child]); why != "" {
 				return fmt.Errorf("%w: %s", tree.ErrRefused, why)
 			}
 		}
 	}
+	for _, child := range changed {
+		if why := whyNoNodeFits(v, nodes, movable[child], after[child]); why != "" {
+			return fmt.Errorf("%w: %s", tree.ErrRefused, why)
+		}
+	}
 	return nil
+}
+
+// mustStay reports whether the worker of r can run only on its present node once it has the spec next.
+func mustStay(v fsm.View, r tree.Request, next *tree.ChildSpec) bool {
+	keepsVolume := slices.ContainsFunc(next.Program.Volumes, func(own tree.Volume) bool {
+		return slices.ContainsFunc(v.Tree(tree.TreeName(r.Path)).Program(r.Path).Volumes, func(old tree.Volume) bool { return old.Name == own.Name })
+	})
+	return r.Stays && (keepsVolume || next.Stays)
+}
+
+// whyNoNodeFits says why one of the workers of a child could start nowhere with the placement of next, or returns "". It leaves
+// nodes as they were: another order of the children might fit better, so two children never rule each other out.
+func whyNoNodeFits(v fsm.View, nodes map[string]*occupiedNode, workers []tree.Request, next *tree.ChildSpec) string {
+	if len(workers) == 0 {
+		return ""
+	}
+	in, indexOf := newInputWithout(v, nodes, workers)
+	counts := make(map[string]int) // by node
+	in.CountInstances = func(string) (map[string]int, bool) { return counts, true }
+	for _, worker := range workers {
+		r := tree.Request{Ref: worker.Ref, Kin: worker.Kin, Placement: next.Placement} // only placement keys count
+		result := placement.Place(r, in)
+		if result.Node == "" {
+			return fmt.Sprintf("%s would be stopped and could not start again: %s. Change the file, or first add a node that fits", r.Path, result.Why)
+		}
+		used := &in.Nodes[indexOf[result.Node]].Used
+		used.CPU, used.Memory = used.CPU+r.Placement.CPU, used.Memory+r.Placement.Memory
+		in.Where[r.Path] = result.Node
+		counts[result.Node]++
+	}
+	return ""
+}
+
+// newInputWithout returns all nodes as occupied has them, and their indexes by id. The workers have been removed from occupied.
+// Their nodes count as eligible, because a drain is not the fault of the file.
+func newInputWithout(v fsm.View, occupied map[string]*occupiedNode, workers []tree.Request) (placement.Input, map[string]int) {
+	in := placement.Input{Nodes: slices.Clone(placementInput(v, v.Clock()).Nodes), Where: make(map[string]string), ApartFrom: make(map[string][]string)}
+	indexOf, hasWorker := make(map[string]int), make(map[string]bool)
+	for _, r := range workers {
+		hasWorker[v.Where()[r.Path]] = true
+	}
+	for i, n := range in.Nodes {
+		indexOf[n.ID], in.Nodes[i].Eligible = i, n.Eligible || hasWorker[n.ID]
+		if o := occupied[n.ID]; o != nil {
+			in.Nodes[i].Used = o.Used
+			maps.Copy(in.Where, o.where)
+			maps.Copy(in.ApartFrom, o.apart)
+		}
+	}
+	return in, indexOf
 }
 
 // isSurplusInstance reports whether r is for an instance with a higher number than next has replicas.
@@ -75,15 +139,8 @@ func isSurplusInstance(r tree.Request, next *tree.ChildSpec) bool {
 }
 
 // whyHomeRefuses gives the worker of r the placement of next, and says why it could then not start on its node. It returns ""
-// if the worker may go elsewhere, or if its present placement does not fit either.
+// if its present placement does not fit either. The worker must have been removed from node.
 func whyHomeRefuses(v fsm.View, node *occupiedNode, r tree.Request, next *tree.ChildSpec) string {
-	node.remove(r)
-	keepsVolume := slices.ContainsFunc(next.Program.Volumes, func(own tree.Volume) bool {
-		return slices.ContainsFunc(v.Tree(tree.TreeName(r.Path)).Program(r.Path).Volumes, func(old tree.Volume) bool { return old.Name == own.Name })
-	})
-	if v.TieToVolumes(&r) != "" || !r.Stays || !keepsVolume && !next.Stays {
-		return ""
-	}
 	didFit := node.place(r).Node != ""
 	r.Placement = next.Placement
 	if result := node.place(r); didFit && result.Node == "" {

@@ -56,3 +56,28 @@ func TestInstancesMustFitOnTheirHome(t *testing.T) {
 	c.expectPins("{id: db, run: x, volumes: [a], replicas: 2, cpu: 1, spread: strict}", "each must be on a node of its own")
 	c.expectPins("{id: cache, run: x, move_after: never, cpu: 5}", "shop/cache would be stopped")
 }
+
+func TestWorkerThatMayMoveMustFitSomewhere(t *testing.T) {
+	c := newTestCluster(t)
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	c.Node("n1", nil) // each node has 4 cores
+	const web, api = "{id: web, run: x, replicas: 2, ", "{id: api, run: x, "
+	c.applyFile(shopOf(web + "cpu: 1}, " + api + "cpu: 1}"))
+	c.Node("n2", map[string]string{"disk": "ssd"})
+	c.expectOn("n1", "shop/api shop/web/1 shop/web/2")
+
+	c.expectPins(api+"needs: {disk: tape}}", "shop/api would be stopped and could not start again")
+	c.expectPins(api+"needs: {disk: ssd}}", "")
+	c.expectPins(api+"cpu: 5}", "shop/api would be stopped")
+	c.expectPins(web+"cpu: 3}, "+api+"cpu: 1}", "")
+	c.expectPins(web+"cpu: 4}, "+api+"cpu: 1}", "shop/web/2 would be stopped")
+	c.expectPins(web+"cpu: 4}", "")
+	c.expectPins(web+"cpu: 1, spread: strict}", "")
+	c.expectPins(web+"cpu: 1, spread: strict, needs: {disk: ssd}}", "shop/web/2 would be stopped")
+	c.expectPins("{id: new, run: x, needs: {disk: tape}}", "") // nothing is stopped for it
+
+	c.do(lostCommand("n2"))
+	c.expectPins(api+"needs: {disk: ssd}}", "lost")
+	c.do(verbCommand("stop", "shop/api", ""))
+	c.expectPins(api+"needs: {disk: tape}}", "")
+}
