@@ -156,8 +156,12 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	var applied []string
 	var repeatedPauses []applynote.Note
 	hasCheckedVolumes := false
+	migrations, err := r.fetchMigrations(c, cl)
+	if err != nil {
+		return err
+	}
 	backups := listAddedBackups(c.Context, cl, treefile.ParseAll(treefile.ListTexts(r.files)))
-	err := r.applyWithFiles(c, cl, func(cl *client.Client, tag string, texts []string) (err error) {
+	err = r.applyWithFiles(c, cl, func(cl *client.Client, tag string, texts []string) (err error) {
 		applied = texts
 		if c.Bool("skip-site-check") {
 			cl = cl.WithoutSiteCheck()
@@ -199,7 +203,15 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 		printFirstBackups(c, cl, names, backups)
 		return nil
 	}
-	return r.waitForDeploy(c, cl, submittedDeploy{done: done, texts: applied, plans: plans, backups: backups})
+	return r.waitForDeploy(c, cl, submittedDeploy{done: done, texts: applied, plans: plans, backups: backups, migrations: migrations})
+}
+
+// fetchMigrations returns the migrations that --wait must wait for. It must be called before the trees are applied.
+func (r applyRequest) fetchMigrations(c *cli.Context, cl *client.Client) ([]show.Migration, error) {
+	if !c.Bool("wait") {
+		return nil, nil
+	}
+	return await.FetchMigrations(c.Context, cl, treefile.ParseAll(treefile.ListTexts(r.files)))
 }
 
 // checkNewVolumes calls confirmEmptyVolumes, unless the plans say that the cluster will refuse the deploy anyway.
@@ -228,10 +240,11 @@ func (r applyRequest) formatAnswer(done apitype.Done, files []tree.Spec, repeate
 
 // submittedDeploy is what is known about an applyRequest that the cluster has accepted.
 type submittedDeploy struct {
-	done    apitype.Done
-	texts   []string       // the tree files as they were sent
-	plans   []apitype.Plan // the result of previewApply
-	backups []addedBackup
+	done       apitype.Done
+	texts      []string       // the tree files as they were sent
+	plans      []apitype.Plan // the result of previewApply
+	backups    []addedBackup
+	migrations []show.Migration
 }
 
 func (r applyRequest) waitForDeploy(c *cli.Context, cl *client.Client, d submittedDeploy) error {
@@ -247,7 +260,7 @@ func (r applyRequest) waitForDeploy(c *cli.Context, cl *client.Client, d submitt
 		d.backups = nil // the conversion of a volume causes a second call
 		return nil
 	}
-	change.SecretEnv = listValuesToEncrypt(r.files)
+	change.SecretEnv, change.Migrations = listValuesToEncrypt(r.files), d.migrations
 	if r.adjustWait != nil {
 		r.adjustWait(&change, d.plans)
 	}

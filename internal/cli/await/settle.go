@@ -76,6 +76,8 @@ type Change struct {
 	StableAfterCrash time.Duration
 	// StartTime is how long the children may take to start, if that is known.
 	StartTime time.Duration
+	// Migrations is as in show.Wait.
+	Migrations []show.Migration
 	// SecretEnv has NAME=value for the encrypted values of the change, which quoted output must not show.
 	SecretEnv []string
 	// Applied has the trees of a deploy.
@@ -99,7 +101,11 @@ func (change Change) chooseTimeout(c *cli.Context) time.Duration {
 	if c.IsSet("timeout") {
 		return c.Duration("timeout")
 	}
-	return max(c.Duration("timeout"), 2*change.StableFor, change.StartTime)
+	limit := max(c.Duration("timeout"), 2*change.StableFor, change.StartTime)
+	for _, m := range change.Migrations {
+		limit = max(limit, m.Deadline)
+	}
+	return limit
 }
 
 // newConfirmation returns show.Wait.Confirm. It adds to Change.Confirm that the ports of a new revision must work.
@@ -136,7 +142,7 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 	updates := newUpdateSteps(limit, change.Applied, func(ctx context.Context, name string) (tree.Spec, error) { return treefile.FetchRunning(ctx, cl, name) })
 	var quoted quotedRun
 	w := show.Wait{
-		W: c.App.Writer, Style: console.Style(), Index: change.Index, Events: newEventPoller(cl),
+		W: c.App.Writer, Style: console.Style(), Index: change.Index, Events: newEventPoller(cl), Migrations: change.Migrations,
 		Stable: change.StableFor, StableAfterCrash: change.StableAfterCrash, Confirm: change.newConfirmation(c.Context, cl, trees),
 		Tree: func(ctx context.Context, name string) (apitype.TreeStatus, error) {
 			t, err := cl.Tree(ctx, name)

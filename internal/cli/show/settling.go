@@ -31,6 +31,8 @@ type settlingTree struct {
 	rollout   string                         // the state of the update that was printed last
 	printedUp bool                           // the notice that all children are up was printed
 
+	printedLines map[string]bool // by printOnce
+
 	upSince time.Time              // zero while something is not up
 	waited  bool                   // some child was not up at an earlier poll
 	crashed time.Time              // when the last crash became known
@@ -108,6 +110,8 @@ func (t *settlingTree) describeWhatIsMissing() string {
 		return fmt.Sprintf("an instance of %s to stay up for %v", t.awaitedPool, t.Stable)
 	case unrecovered != nil:
 		return fmt.Sprintf("%s to stay up for %v after its crash", unrecovered.lastCrash.path, unrecovered.needs)
+	case len(t.listRunningMigrations()) > 0:
+		return "the exit of " + t.listRunningMigrations()[0].Path
 	case !t.Style.Person:
 		return fmt.Sprintf("%s to stay up for %v", t.tree.Name, t.Stable)
 	}
@@ -250,7 +254,7 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 	case up && t.tree.Status == "degraded" && !isAtCanary(t.tree.Rollout) && (t.hasChildWithStatus("paused") || t.hasChildWithStatus("away")):
 		return false, fmt.Errorf("tree %s is degraded, because not all of its children can run:%s", t.tree.Name, Unsettled(t.tree))
 	case up && unrecovered == nil && (t.isStable() || timedOut && time.Since(t.crashed) >= t.Stable):
-		return true, nil
+		return t.checkMigrations(timedOut)
 	case timedOut:
 		headline := fmt.Sprintf("timed out after %v waiting for tree %s", time.Since(t.began).Round(time.Second), t.tree.Name)
 		if up {
