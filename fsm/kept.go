@@ -9,7 +9,8 @@ import (
 )
 
 // This file has the rule for runs on lost nodes (P35): a run is kept for as long as its node may return and its plain volumes
-// tie it to that node. A running migration needs no volumes for that. supervisor/core/kept.go says what that means within a tree.
+// tie it to that node. A running migration needs no volumes for that, and neither does a run that nothing would replace, as
+// during a pause. supervisor/core/kept.go says what that means within a tree.
 
 // whyNotTied returns why the worker at path need not wait for a node, or "" if it can run nowhere else.
 func (s *state) whyNotTied(path, nodeID string) text {
@@ -23,6 +24,12 @@ func (s *state) whyNotTied(path, nodeID string) text {
 		if volume.Home != nodeID || volume.Mirror != nil || isReplaced {
 			return newMessage("kept.volume-gone", text(name))
 		}
+	}
+	if s.oldRulesKeepOnlyTiedRuns() {
+		return ""
+	}
+	if len(s.volumesByPath[path]) == 0 && s.trees[tree.TreeName(path)].WouldBeReplaced(path) {
+		return newMessage("kept.replaced")
 	}
 	return ""
 }
@@ -40,6 +47,12 @@ func (s *state) workersTiedTo(nodeID string) []string {
 		for _, c := range t.RunningMigrations() {
 			paths = append(paths, c.Path())
 		}
+	}
+	if s.oldRulesKeepOnlyTiedRuns() {
+		return s.filterTiedTo(nodeID, paths)
+	}
+	for _, t := range s.trees { // order-free: filterTiedTo sorts them
+		paths = append(paths, t.On(nodeID)...)
 	}
 	return s.filterTiedTo(nodeID, paths)
 }

@@ -64,6 +64,8 @@ const (
 	closedListenLevel = 8
 	// fenceTimeLevel begins fencing tokens with the time, instead of the generation.
 	fenceTimeLevel = 8
+	// keepUnreplacedLevel keeps the runs of jobs and of paused workers on lost nodes, even without volumes.
+	keepUnreplacedLevel = 8
 )
 
 // oldRulesApply reports whether the state is below the newest level.
@@ -90,6 +92,8 @@ func (s *state) oldRulesLackKeptMigrations() bool { return s.level < keepMigrati
 func (s *state) oldRulesLackPreviousBackups() bool { return s.level < previousBackupLevel }
 
 func (s *state) oldRulesLackClosedListen() bool { return s.level < closedListenLevel }
+
+func (s *state) oldRulesKeepOnlyTiedRuns() bool { return s.level < keepUnreplacedLevel }
 
 func (s *state) oldRulesLackFenceTime() bool { return s.level < fenceTimeLevel }
 

@@ -42,7 +42,7 @@ func (js *jobs) restartJob(n *node, r startOptions, cause tree.Cause) {
 // moveJob changes the node on which the runs of a pinned job start. A run that has a node does not move.
 func (js *jobs) moveJob(n *node, in tree.Move) error {
 	l := n.life
-	if !n.spec.IsPinned() || n.hasVolumes() || in.To == "" || l.Node != "" {
+	if !n.spec.IsPinned() || n.hasVolumes() || in.To == "" || l.Node != "" || l.Stranded {
 		return refusalError("job.move", text(in.Path))
 	}
 	l.Last = in.To

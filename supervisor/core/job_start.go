@@ -162,6 +162,7 @@ func (js *jobs) onRunJob(in tree.RunJob) error {
 // another run is allowed.
 func (n *node) describeOverlapRefusal() text {
 	switch j, overlap := n.job, n.spec.Job.Overlap; {
+	case n.makesWayForNewRun():
 	case overlap == tree.OverlapSkip && (j.Run != nil || len(j.Queue) > 0):
 		return newMessage("job.overlap", numberText(j.Runs))
 	case overlap == tree.OverlapQueue && len(j.Queue) >= tree.MaxQueued:

@@ -114,6 +114,8 @@ func TestJobProperties(t *testing.T) {
 
 func (w jobWalk) random(rt *rapid.T) {
 	switch do := rapid.IntRange(0, 9).Draw(rt, "do"); {
+	case do == 9:
+		w.loseOrSettleRuns(rt)
 	case do%3 == 0:
 		w.obey(allNodes)
 	case do%3 == 1 || len(w.tree.nodes.jobs) == 0:
@@ -138,11 +140,30 @@ func (w jobWalk) random(rt *rapid.T) {
 	}
 }
 
+// loseOrSettleRuns loses the node of each run in progress, and continues or ends each run that was kept on a lost node.
+func (w jobWalk) loseOrSettleRuns(rt *rapid.T) {
+	for _, n := range w.tree.nodes.jobs {
+		switch l := n.life; {
+		case l.Stranded && rapid.Bool().Draw(rt, "ends"):
+			w.must(tree.SettleKept{Node: l.Last, End: []string{n.path}, Reason: "its agent restarted"})
+		case l.Stranded:
+			w.must(tree.SettleKept{Node: l.Last, Continue: []string{n.path}})
+			if n.life.Epoch != l.Epoch || n.life.Node != l.Last {
+				w.Fatalf("%s had the life %+v, and continues as %+v", n.path, l, n.life)
+			}
+		case l.isActive():
+			w.must(tree.NodeLost{Node: l.Node, Reason: "silent", Tied: []string{n.path}})
+		}
+	}
+}
+
 func (w jobWalk) check(n *node) {
 	j, l := n.job, &n.life
 	switch runs := (Job{n}).Runs(tree.MaxKeep); {
 	case j.Run == nil && !l.isAtRest(), j.Run != nil && l.isAtRest() && !l.mayHaveProcess():
 		w.Fatalf("%s has the life %+v and the run %+v", n.path, *l, j.Run)
+	case l.Stranded && (j.Run == nil || l.Phase == tree.PhaseStopping):
+		w.Fatalf("%s waits for a lost node with the life %+v and the run %+v", n.path, *l, j.Run)
 	case len(runs) != j.Runs:
 		w.Fatalf("%s has had %d runs, and lists %+v", n.path, j.Runs, runs)
 	case l.isOnSchedule() && n.hasDownAncestor(), !l.isOnSchedule() && !l.isStoppedByOperator() && !n.hasDownAncestor(), !l.isOnSchedule() && len(j.Queue) > 0:

@@ -6,7 +6,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file is about lives that are kept while their node is lost, because they can start nowhere else (P35). Package fsm
+// This file is about lives that are kept while their node is lost, because nothing can replace them (P35). Package fsm
 // knows where the volumes are, so it says which lives these are, and when the wait is over.
 //
 // The worker waits as if its life had ended: it is pending or paused, has no node and no order, and does not serve. But it
@@ -74,6 +74,9 @@ func (nl *nodeLosses) onSettleKept(in tree.SettleKept) error {
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
 	var lost []*node
 	for _, n := range ended {
+		if n.job != nil && n.job.Attempt.SkippedDue != 0 { // only now is it known that the run has ended
+			n.job.Attempt.SkippedAt = nl.at.Time
+		}
 		if n.life.Phase == tree.PhaseStopping {
 			nl.lives.finishLostStop(n, true, cause, newMessage("ended-with-node"))
 		} else if nl.endLostLife(n, cause) {
@@ -98,6 +101,19 @@ func (nl *nodeLosses) findKept(paths []string) (found []*node) {
 	}
 	slices.SortFunc(found, compareStartOrder)
 	return found
+}
+
+// WouldBeReplaced reports whether another run would start if the run of the worker at path were lost with its node. It
+// does not consider volumes.
+func (t *Tree) WouldBeReplaced(path string) bool {
+	switch n := t.nodes.nodeWithLife(path); {
+	case n == nil:
+		return true
+	case n.effectivePause() != nil, t.compose.indexOfMigration(n) >= 0:
+		return false
+	default:
+		return n.job == nil || n.hasAttemptWaiting()
+	}
 }
 
 // IsKept reports whether the worker waits for a lost node, on which its process may still run.

@@ -59,10 +59,15 @@ func (nl *nodeLosses) endStrandedForOperator(in tree.Input) {
 		n, l := c.n, &c.n.life
 		isStopping := l.Stranded && l.Phase == tree.PhaseStopping
 		if isStopping && (l.isEndedByOperator() || n.isEndedBy(in)) {
-			nl.lives.unstrandLife(n)
-			nl.lives.finishLostStop(n, true, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node}, newMessage("kept.given-up"))
+			nl.giveUpStrandedStop(n)
 		}
 	}
+}
+
+// giveUpStrandedStop ends a stranded life that is stopping, although its process may still run.
+func (nl *nodeLosses) giveUpStrandedStop(n *node) {
+	nl.lives.unstrandLife(n)
+	nl.lives.finishLostStop(n, true, tree.Cause{Kind: tree.CauseNodeLost, Path: n.life.Node}, newMessage("kept.given-up"))
 }
 
 // isEndedBy reports whether an input is a command of an operator to end the run of n.

@@ -33,6 +33,8 @@ type lives struct {
 
 	// retiredUnsettled is how much the retired workers add to node.unsettled of the root.
 	retiredUnsettled int
+	// stoppedWhileStranded has the workers that endStoppedJobs must look at. It is empty between steps.
+	stoppedWhileStranded []*node
 }
 
 // setLife replaces n's life, and updates the counters and indexes that depend on it.
@@ -176,6 +178,9 @@ func (ls *lives) stopLife(n *node, then tree.Phase, r startOptions) {
 	if !l.mayHaveProcess() {
 		ls.setIdlePhase(n, then)
 		return
+	}
+	if l.Stranded {
+		ls.stoppedWhileStranded = append(ls.stoppedWhileStranded, n)
 	}
 	next := ls.nextLife(l, r)
 	if then != tree.PhasePaused {

@@ -74,7 +74,7 @@ type life struct {
 	Lingers bool `json:"lingers,omitempty"`
 	// Spared, while stopping, holds back the order to stop while a migration protects the worker (migrations.go).
 	Spared bool `json:"spared,omitempty" level:"5"`
-	// Stranded is set for a migration that may still run on the lost node Last (kept_migrations.go).
+	// Stranded is set for a migration or a job that may still run on the lost node Last (kept_migrations.go, kept_jobs.go).
 	Stranded bool `json:"stranded,omitempty" level:"6"`
 	// Skipped is set for a worker that a rollback did not run again, until its next life (skipped.go).
 	Skipped bool `json:"skipped,omitempty"`

@@ -65,6 +65,9 @@ func (nl *nodeLosses) onNodeLost(in tree.NodeLost) error {
 		case isTied && nl.compose.mustStrand(n):
 			nl.lives.strandLife(n)
 			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept.migration"))
+		case isTied && nl.supervision.jobs.mayStrandJob(n):
+			nl.lives.strandLife(n)
+			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
 		case isTied && l.isActive() && !l.Exclusive && n.job == nil:
 			nl.lives.keepLife(n)
 			kept = append(kept, n)

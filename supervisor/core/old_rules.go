@@ -55,6 +55,10 @@ const (
 	protectionLevel = 8
 	// rerunLevel makes an update wait for a finished worker that it runs again.
 	rerunLevel = 8
+	// keptJobsLevel keeps the runs of jobs and of paused workers on lost nodes.
+	keptJobsLevel = 8
+	// jobRefusalLevel gave the scale of a job its own refusal.
+	jobRefusalLevel = 8
 )
 
 // oldRulesApply reports whether the tree is below the newest level.
@@ -65,6 +69,9 @@ func (env *stepEnv) oldRulesStoreSentences() bool  { return env.level < messages
 func (env *stepEnv) oldRulesLackFolding() bool     { return env.level < messagesLevel }
 func (env *stepEnv) oldRulesLackRevisions() bool   { return env.level < messagesLevel }
 func (env *stepEnv) oldRulesLackFormChanges() bool { return env.level < messagesLevel }
+
+func (env *stepEnv) oldRulesLackRefusalOfJobs() bool { return env.level < jobRefusalLevel }
+func (env *stepEnv) oldRulesLackKeptJobs() bool      { return env.level < keptJobsLevel }
 
 func (env *stepEnv) oldRulesLackTurns() bool         { return env.level < admissionLevel }
 func (env *stepEnv) oldRulesLackOrigins() bool       { return env.level < admissionLevel }

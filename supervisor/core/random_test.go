@@ -247,7 +247,7 @@ func (r *rig) drawLoss(rt *rapid.T) tree.Input {
 // settleKept continues or ends each kept life.
 func (w *walk) settleKept(ends func() bool) {
 	for _, n := range w.tree.nodes.root.workersInSubtree() {
-		if n.life.Kept == nil {
+		if !n.life.isKept() {
 			continue
 		}
 		in := tree.SettleKept{Node: n.life.Last, Continue: []string{n.path}, Reason: "its agent restarted"}

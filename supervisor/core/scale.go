@@ -162,13 +162,24 @@ func (ps *pools) validateScale(n *node, size int) error {
 func (ps *pools) validateScaleOfSingle(n *node) error {
 	c, exclusive := childAt(ps.nodes.spec, n.path)
 	if conflict := c.SeveralInstancesConflict(exclusive); conflict != "" {
-		return refusalError("scale.single", text(n.path), text(conflict))
+		return ps.refuseScaleOfSingle(c, n.path, conflict)
 	}
 	sh := tree.Shape{Scaled: map[string]tree.Scaled{n.path: {Path: n.path, Size: 1, Replicas: true}}}
 	if err := sh.WithScaledWorkers(ps.nodes.spec).Validate(); err != nil {
 		return refusalError("spec", message.Of(err))
 	}
 	return n.refuseNewFormIfPaused()
+}
+
+func (ps *pools) refuseScaleOfSingle(c *tree.ChildSpec, path, conflict string) error {
+	refusal := refusalError("scale.single", text(path), text(conflict))
+	if ps.oldRulesLackRefusalOfJobs() {
+		return refusal
+	}
+	if c.Job != nil {
+		return refusalError("scale.job", text(path))
+	}
+	return refusal
 }
 
 // continueWithNewInstances continues the rollout after instances were added or removed. It does not wait for

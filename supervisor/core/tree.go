@@ -193,6 +193,7 @@ func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 		return nil, err
 	}
 	t.losses.endStrandedForOperator(in)
+	t.losses.endStoppedJobs()
 	t.updater.forgetEndedMigrations()
 	t.orders.releaseOrders()
 	t.compose.recordMigrations()

@@ -12,13 +12,13 @@ import (
 )
 
 // keptNodeOf returns the id of the lost node on which a worker's run is kept until the worker changes, or "". No change
-// ends the run of a migration.
+// ends the run of a migration, and a new program ends no run of a job.
 func keptNodeOf(v fsm.View, path string) string {
 	t := v.Tree(tree.TreeName(path))
 	if t == nil {
 		return ""
 	}
-	if c, found := t.Find(path); found && c.IsKept() && !slices.Contains(t.RunningMigrations(), c) {
+	if c, found := t.Find(path); found && c.IsKept() && c.Spec().Job == nil && !slices.Contains(t.RunningMigrations(), c) {
 		return c.Node()
 	}
 	return ""

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -131,7 +132,11 @@ func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (apit
 	case tree.RunQueued:
 		run.Reason = "the runs before it have not ended"
 	case tree.RunStarting:
-		run.Reason = p.childStatus(st).Reason
+		run.Reason = cmp.Or(p.describeQuarantineWait(st), p.childStatus(st).Reason)
+	case tree.RunRunning:
+		if c, _ := t.Find(path); c.IsKept() {
+			run.Reason = "its node " + p.names.nameOf(c.Node()) + " is lost, and may still be running it"
+		}
 	}
 	return run, nil
 }

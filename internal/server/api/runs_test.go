@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
@@ -62,4 +63,27 @@ func TestWhoMayRunAJob(t *testing.T) {
 			t.Errorf("%+v, another tree: %d %s", c.grant, code, answer)
 		}
 	}
+}
+
+func TestJobIsNotScaled(t *testing.T) {
+	w := newWorld(t, 1)
+	w.commit(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	c := w.nodes[0].client(t)
+	must(c.Apply(t.Context(), "shop", jobFile, "ann"))(t)
+	_, err := c.Scale(t.Context(), "shop/job", 2)
+	wantCode(t, err, apitype.CodeRefused, "shop/job is a job")
+}
+
+func TestRunSaysThatItWaitsForLeasesAfterARestore(t *testing.T) {
+	w := newWorld(t, 1)
+	n := w.nodes[0]
+	c := n.client(t)
+	must(c.Apply(t.Context(), "shop", "name: shop\nchildren: [{id: job, run: ./job, schedule: manual, exclusive: true}]", "ann"))(t)
+	restored := must(n.machine.Successor(fsm.Resealed{}, "", must(n.machine.Snapshot())(t), 0, time.Hour))(t)
+	if err := n.machine.Restore(restored); err != nil {
+		t.Fatal(err)
+	}
+	must(c.RunJob(t.Context(), "shop/job"))(t)
+	w.assign("shop/job", n)
+	wantWords(t, must(c.JobRun(t.Context(), "shop/job", 1))(t).Reason, "leases have expired")
 }

@@ -348,7 +348,7 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 	if c.Phase == tree.PhaseFailed || c.Phase == tree.PhaseStopping {
 		st.Reason = cmp.Or(p.names.replaceIDs(view.StoppedBy(p.v.Tree(tree.TreeName(c.Path)), c.Path)), st.Reason)
 	}
-	st.Reason = textutil.JoinClauses(st.Reason, cmp.Or(p.describeAfterWait(c), p.describeSiblingWait(c)), p.describeUnlockWait(c))
+	st.Reason = textutil.JoinClauses(st.Reason, cmp.Or(p.describeAfterWait(c), p.describeSiblingWait(c)), p.describeUnlockWait(c), p.describeQuarantineWait(c))
 	p.addPlanned(&st, c)
 	st.WaitsFor = cmp.Or(st.WaitsFor, p.describeClientWait(c))
 	p.leaderless.correctLocalChild(&st, c)
@@ -368,6 +368,17 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		st.Reason += "waits for a node: " + p.names.replaceIDs(r.Why)
 	}
 	return st
+}
+
+// describeQuarantineWait says that an exclusive worker waits for the leases from before a restore or a recovery, or returns "".
+func (p *stateReader) describeQuarantineWait(c tree.Status) string {
+	if c.PID != 0 || p.now >= p.v.Quarantine() {
+		return ""
+	}
+	if _, o, ok := p.v.Order(c.Path); !ok || o.Action != tree.Run || !o.Exclusive {
+		return ""
+	}
+	return "the cluster's state was restored or recovered, so it starts only when all earlier leases have expired"
 }
 
 // describeClientWait says which client a worker waits for after a stop or a delete, or returns "".

@@ -1,11 +1,13 @@
 package e2e
 
 import (
+	"fmt"
 	"slices"
 	"sync"
 	"syscall"
 	"testing"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -29,4 +31,39 @@ func TestRunWithVolumeOutlastsLossOfItsNode(t *testing.T) {
 	if after := lab.Workers(c.Status())[counterPath]; after.PID != before.PID || after.Epoch != before.Epoch {
 		t.Errorf("P35: the child was %+v, and is now %+v", before, after)
 	}
+}
+
+func TestJobAndPausedChildOutlastLossOfTheirNode(t *testing.T) {
+	c := newCounterCluster(t, 3)
+	home := c.Nodes[2]
+	const file = "name: shop\nchildren: [{id: idle, run: sleep 1000, nodes: [%[1]s]},\n" +
+		"  {id: dump, schedule: manual, volumes: [dumps], nodes: [%[1]s], run: [sh, -c, 'until test -e %[2]s/end; do sleep 0.1; done']}]"
+	c.Submit(fmt.Sprintf(file, home.Name, c.shared), "--wait", "--stable-for=0s")
+	c.leadElsewhere(home)
+	c.run("pause", "shop/idle")
+	c.run("run-job", "shop/dump", "--detach")
+	bothRun := func(s apitype.Status) string {
+		for _, ch := range lab.Workers(s) {
+			if ch.Status != "running" {
+				return ch.Path + " is " + ch.Status
+			}
+		}
+		return ""
+	}
+	before := lab.Workers(c.Wait("both run", bothRun))
+	agent := c.AgentPID(home)
+	if err := syscall.Kill(agent, syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	resume := sync.OnceFunc(func() { _ = syscall.Kill(agent, syscall.SIGCONT) }) // its keeper may have replaced it
+	defer resume()
+	c.expect("nothing takes its place", "why", "shop/dump")
+	resume()
+	for path, after := range lab.Workers(c.Wait("both continue", bothRun)) {
+		if after.PID != before[path].PID {
+			t.Errorf("P35: the child was %+v, and is now %+v", before[path], after)
+		}
+	}
+	c.writeFile(c.shared, "end", "")
+	c.expect("succeeded", "why", "shop/dump")
 }
