@@ -16,27 +16,38 @@ var ErrDisconnected = errors.New("the connection has ended")
 // Client is the client's end of a connection. Its methods may be called at the same time. Only Wait reports a
 // broken connection.
 type Client struct {
-	conn frameConn
-	// unconfirmed holds a token for each frame of input that the command has not taken yet.
-	unconfirmed chan struct{}
+	conn *frameConn
+	// credit holds a token for each frame of input that may be sent now.
+	credit chan struct{}
 }
 
 // NewClient returns a Client for a connection that has switched to Protocol.
 func NewClient(conn io.ReadWriteCloser) *Client {
-	return &Client{conn: frameConn{ReadWriteCloser: conn}, unconfirmed: make(chan struct{}, inputWindow)}
+	c := &Client{conn: newFrameConn(conn), credit: make(chan struct{}, inputWindow)}
+	c.addCredit(firstWindow)
+	return c
+}
+
+// addCredit allows more frames of input, up to inputWindow. Only one goroutine may call it.
+func (c *Client) addCredit(frames int) {
+	for range min(frames, cap(c.credit)-len(c.credit)) {
+		c.credit <- struct{}{}
+	}
 }
 
 // SendInput passes stdin to the command, followed by the end of the input. It returns early if ctx ends.
 func (c *Client) SendInput(ctx context.Context, stdin io.Reader) {
 	send := func(data []byte) error {
-		select {
-		case c.unconfirmed <- struct{}{}:
-			return c.conn.send(frameInput, data)
-		case <-ctx.Done():
-			return ctx.Err()
+		for range countFrames(data) {
+			select {
+			case <-c.credit:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
 		}
+		return c.conn.send(frameInput, data)
 	}
-	_, _ = io.Copy(frameWriter(send), stdin) // input that cannot be read has ended
+	sendUntilEOF(stdin, inputBatch, send) // input that cannot be read has ended
 	if ctx.Err() == nil {
 		_ = send(nil)
 	}
@@ -68,8 +79,10 @@ func (c *Client) Wait(stdout, stderr io.Writer) (Exit, error) {
 			_, err = stdout.Write(data)
 		case t == frameStderr:
 			_, err = stderr.Write(data)
-		case t == frameInputTaken && len(c.unconfirmed) > 0:
-			<-c.unconfirmed
+		case t == frameInputTaken:
+			c.addCredit(1)
+		case t == frameWiden && len(data) == 1:
+			c.addCredit(int(data[0]))
 		case t == frameExit && len(data) > 0:
 			return Exit{Code: int(data[0]), Reason: string(data[1:])}, nil
 		}

@@ -7,8 +7,10 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -110,7 +112,7 @@ func TestFaultyClientEndsTheCommand(t *testing.T) {
 	}{
 		"silent":         {nil, maxSilence},
 		"huge frame":     {[]byte{byte(frameInput), 255, 255, 255, 255}, 0},
-		"ignored window": {bytes.Repeat([]byte{byte(frameInput), 0, 0, 0, 1, 'x'}, inputWindow+2), 0},
+		"ignored window": {bytes.Repeat([]byte{byte(frameInput), 0, 0, 0, 1, 'x'}, 2*inputWindow+1), 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p, conn := serveEcho(t, true)
@@ -123,4 +125,49 @@ func TestFaultyClientEndsTheCommand(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestClientStaysInsideTheWindowThatItHasBeenGiven(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodeEnd, clientEnd := net.Pipe()
+		defer nodeEnd.Close()
+		node, c := newFrameConn(nodeEnd), NewClient(clientEnd)
+		go c.SendInput(t.Context(), bytes.NewReader(make([]byte, 2*inputWindow*maxData)))
+		go c.Wait(io.Discard, io.Discard)
+		var frames atomic.Int32
+		go func() {
+			for _, _, err := node.receive(); err == nil; _, _, err = node.receive() {
+				frames.Add(1)
+			}
+		}()
+		want := func(count int32, when string) {
+			if synctest.Wait(); frames.Load() != count {
+				t.Errorf("%s: %d frames, want %d", when, frames.Load(), count)
+			}
+		}
+		want(16, "if the node does not widen the window")
+		_ = node.send(frameWiden, []byte{48})
+		want(64, "in the wider window")
+		_ = node.sendFrames(frameInputTaken, 8, nil)
+		want(72, "after confirmations")
+	})
+}
+
+func TestEachPieceOfInputIsPassedOnAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, conn := serveEcho(t, false)
+		c := NewClient(conn)
+		stdin, keyboard := io.Pipe()
+		screen, stdout := io.Pipe()
+		defer keyboard.Close()
+		go c.SendInput(t.Context(), stdin)
+		go c.Wait(stdout, io.Discard)
+		began := time.Now()
+		for _, size := range slices.Repeat([]int{1, maxData, maxData + 1, inputBatch}, inputWindow) {
+			_, _ = keyboard.Write(make([]byte, size))
+			if _, err := io.ReadFull(screen, make([]byte, size)); err != nil || time.Since(began) != 0 {
+				t.Fatalf("%d bytes came back after %v: %v", size, time.Since(began), err)
+			}
+		}
+	})
 }

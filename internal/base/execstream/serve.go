@@ -60,15 +60,15 @@ func Serve(ctx context.Context, conn io.ReadWriteCloser, p Process) {
 	defer senders.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c := &frameConn{ReadWriteCloser: conn}
+	c := newFrameConn(conn)
 	senders.Go(func() {
 		<-ctx.Done()
 		conn.Close() // first, so that the client cannot take the cut-off output for complete
 		p.Close()
 	})
 	stdin, stdout, stderr := p.Streams()
-	input := make(chan []byte, inputWindow)
-	defer close(input)
+	input := newInputQueue()
+	defer input.close()
 	senders.Go(func() { c.sendKeepAlives(ctx) })
 	senders.Go(func() { c.feedInput(stdin, input) })
 	senders.Go(func() {
@@ -83,17 +83,18 @@ func Serve(ctx context.Context, conn io.ReadWriteCloser, p Process) {
 }
 
 // receiveFromClient handles the client's frames until the connection ends or the client breaks the protocol.
-func (c *frameConn) receiveFromClient(p Process, input chan<- []byte) {
+func (c *frameConn) receiveFromClient(p Process, input *inputQueue) {
 	for {
+		if c.incoming.Buffered() == 0 { // otherwise the next frame has begun to arrive, and may add to the same write
+			input.release()
+		}
 		t, data, err := c.receive()
 		switch {
 		case err != nil:
 			return
 		case t == frameInput:
-			select {
-			case input <- data:
-			default:
-				return // the client has exceeded inputWindow
+			if err := input.add(data); err != nil {
+				return
 			}
 		case t == frameResize && len(data) == 4:
 			p.Resize(binary.BigEndian.Uint16(data), binary.BigEndian.Uint16(data[2:]))
@@ -105,21 +106,25 @@ func (c *frameConn) receiveFromClient(p Process, input chan<- []byte) {
 
 // feedInput writes the client's input to the command. If the command has closed its input, the client gets no more
 // confirmations, and so stops sending.
-func (c *frameConn) feedInput(stdin io.WriteCloser, input <-chan []byte) {
-	for data := range input {
-		if len(data) == 0 {
+func (c *frameConn) feedInput(stdin io.WriteCloser, input *inputQueue) {
+	_ = c.send(frameWiden, []byte{inputWindow - firstWindow}) // receive notices a broken connection
+	var batch queuedInput
+	for input.take(&batch) {
+		if len(batch.data) > 0 {
+			if _, err := stdin.Write(batch.data); err != nil {
+				return
+			}
+			if err := c.sendFrames(frameInputTaken, batch.frames, nil); err != nil {
+				return
+			}
+		}
+		if batch.ended {
 			stdin.Close()
-			return
-		}
-		if _, err := stdin.Write(data); err != nil {
-			return
-		}
-		if err := c.send(frameInputTaken, nil); err != nil {
 			return
 		}
 	}
 }
 
 func (c *frameConn) sendOutput(t frameType, output io.Reader) {
-	_, _ = io.Copy(frameWriter(func(data []byte) error { return c.send(t, data) }), output) // receive notices a broken connection
+	sendUntilEOF(output, outputBatch, func(data []byte) error { return c.send(t, data) }) // receive notices a broken connection
 }

@@ -28,6 +28,9 @@ func openExecStreams(t *execstream.Terminal) (ours, theirs execStreams, err erro
 	for i := 1; i < len(ours) && err == nil; i++ {
 		ours[i], theirs[i], err = os.Pipe()
 	}
+	if err == nil {
+		_, _ = unix.FcntlInt(theirs[0].Fd(), unix.F_SETPIPE_SZ, execstream.InputPipeSize) // a smaller pipe is only slower
+	}
 	return ours, theirs, err
 }
 

@@ -312,6 +312,6 @@ func (s *Server) reserveExec(rights access.Rights) (release func(), err error) {
 // connection or ctx ends.
 func passOnExec(ctx context.Context, w http.ResponseWriter, node io.ReadWriteCloser) {
 	if client, err := switchProtocol(w, execstream.Protocol); err == nil {
-		copyBothWays(ctx, client, node)
+		copyBothWays(ctx, client, node, execstream.MaxWrite)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/base/textutil"
 )
 
@@ -404,6 +405,9 @@ func newNodeTransport(dial func(ctx context.Context, network, addr string) (net.
 
 // dialedConn is a connection to another node.
 type dialedConn struct{ net.Conn }
+
+// Write implements net.Conn.
+func (c *dialedConn) Write(p []byte) (int, error) { return netconn.WriteCorked(c.Conn, p) }
 
 // Close closes the connection without waiting for the other node to read.
 func (c *dialedConn) Close() error {

@@ -38,11 +38,12 @@ func (c *switchedConn) Close() error {
 }
 
 // copyBothWays copies bytes between two connections until one of them ends, or ctx does. Then it closes both.
-func copyBothWays(ctx context.Context, a, b io.ReadWriteCloser) {
+// It copies up to bufferSize bytes at a time.
+func copyBothWays(ctx context.Context, a, b io.ReadWriteCloser, bufferSize int) {
 	end := func() { a.Close(); b.Close() }
 	defer context.AfterFunc(ctx, end)()
 	var both sync.WaitGroup
-	both.Go(func() { _, _ = io.Copy(a, b); end() })
-	both.Go(func() { _, _ = io.Copy(b, a); end() })
+	both.Go(func() { _, _ = io.CopyBuffer(a, b, make([]byte, bufferSize)); end() })
+	both.Go(func() { _, _ = io.CopyBuffer(b, a, make([]byte, bufferSize)); end() })
 	both.Wait()
 }

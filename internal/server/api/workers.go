@@ -106,7 +106,7 @@ func (s *Server) proxyToLeader(client net.Conn) {
 		return
 	}
 	_ = client.SetDeadline(time.Time{}) // the leader enforces the timeouts
-	copyBothWays(s.stopping, leader, client)
+	copyBothWays(s.stopping, leader, client, 32<<10)
 }
 
 // serveProxiedClient serves a client that a worker node has proxied. As behind any proxy, only a
