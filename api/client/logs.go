@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/logstream"
 )
 
 // maxLogLine limits a line that arrives in parts. Nodes send at most half as much.
@@ -88,7 +89,7 @@ type logFollower struct {
 	text []byte // the parts of the current line received so far
 }
 
-// logMessage is one line of the answer: a line of the log, or an error.
+// logMessage is one line of an answer in JSON: a line of the log, or an error.
 type logMessage struct {
 	apitype.LogLine
 	Problem *apitype.Problem `json:"problem"`
@@ -113,14 +114,45 @@ func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 	}
 	defer res.Body.Close()
 	l.node = res.Header.Get(apitype.HeaderNode)
-	return true, l.readLines(r)
+	if res.Header.Get("Content-Type") == logstream.ContentType {
+		return true, l.readBinaryLines(r)
+	}
+	return true, l.readJSONLines(r)
 }
 
 func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
-	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), read: true})
+	const accept = logstream.ContentType + ", application/json"
+	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), accept: accept, read: true})
 }
 
-func (l *logFollower) readLines(r *bufio.Reader) error {
+func (l *logFollower) readBinaryLines(r io.Reader) error {
+	var m logstream.Message
+	for decoder := logstream.NewDecoder(r); ; {
+		switch err := decoder.Decode(&m); {
+		case errors.Is(err, io.EOF) && !l.opt.Follow:
+			return nil
+		case err != nil:
+			return l.c.wrapReadError(err)
+		case m.Problem != "":
+			p := new(apitype.Problem)
+			if err := json.Unmarshal([]byte(m.Problem), p); err != nil {
+				return permanentError{fmt.Errorf("cannot decode the error that ends a log: %w", err)}
+			}
+			return p
+		case m.Stream == "":
+			continue // keeps the connection alive
+		}
+		line := apitype.LogLine{
+			Stream: m.Stream, Text: m.Text, Time: m.Time.UTC(), Source: m.Source, Run: m.Run, Epoch: m.Epoch, Event: m.Event, Partial: m.Partial,
+		}
+		if err := l.fn(line); err != nil {
+			return permanentError{err}
+		}
+	}
+}
+
+// readJSONLines reads the answer of a node that does not know the binary format.
+func (l *logFollower) readJSONLines(r *bufio.Reader) error {
 	for {
 		text, err := readLine(r)
 		switch {

@@ -38,6 +38,7 @@ type request struct {
 	body         []byte
 	stream       io.Reader // a body of any size, instead of body
 	contentType  string
+	accept       string // the media types that the answer may have
 	by           string
 	upgrade      string // the protocol to switch to
 	read         bool   // may be answered by any replica, if the client is Stale
@@ -172,6 +173,9 @@ func (c *Client) setHeader(h http.Header, r request) {
 	if r.upgrade != "" {
 		h.Set("Connection", "Upgrade")
 		h.Set("Upgrade", r.upgrade)
+	}
+	if r.accept != "" {
+		h.Set("Accept", r.accept)
 	}
 	if r.contentType != "" {
 		h.Set("Content-Type", r.contentType)

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
@@ -30,7 +29,7 @@ import (
 const (
 	lineDelay          = 20 * time.Millisecond  // lines that arrive within this time are sent together
 	childCheckInterval = 100 * time.Millisecond // the shortest time between two checks that a child is still here
-	lineBatch          = 32 << 10
+	lineBatch          = 128 << 10
 )
 
 func (s *Server) addLogRoutes() {
@@ -96,8 +95,7 @@ func (s *Server) streamLogs(ctx context.Context, in *logsInput) (*huma.StreamRes
 			}
 		}
 		w.Header().Set(apitype.HeaderNode, s.cfg.Self.Name)
-		w.Header().Set("Content-Type", "application/x-ndjson")
-		s.sendLogs(r.Context(), w, in.Path, in.Node != "", opt)
+		s.sendLogs(r.Context(), w, chooseLogFormat(r), in.Path, in.Node != "", opt)
 	}}, nil
 }
 
@@ -266,7 +264,7 @@ func (s *Server) hasChildMovedAway(path string) (gone bool) {
 // sendLogs writes the lines of a log to a client. An error is sent as a normal error answer if nothing
 // was sent yet, and otherwise as the last line. Unless stayOnNode is set, following stops when the child
 // moves.
-func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, path string, stayOnNode bool, opt logs.Options) {
+func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, format logFormat, path string, stayOnNode bool, opt logs.Options) {
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -274,7 +272,8 @@ func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, path strin
 	if opt.Follow && !stayOnNode {
 		watch.Go(func() { s.cancelWhenChildMoves(ctx, cancel, path) })
 	}
-	out := newLineBatcher(w, cancel)
+	w.Header().Set("Content-Type", format.contentType())
+	out := newLineBatcher(w, format, cancel)
 	err := s.cfg.Logs.Logs(ctx, path, opt, out.addLine)
 	began := out.close()
 	if err == nil || ctx.Err() != nil {
@@ -285,8 +284,9 @@ func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, path strin
 		writeProblem(w, p)
 		return
 	}
-	data, _ := json.Marshal(map[string]*apitype.Problem{"problem": p})
-	_, _ = w.Write(append(data, '\n'))
+	var last bytes.Buffer
+	format.encodeProblem(&last, p)
+	_, _ = w.Write(last.Bytes())
 }
 
 // cancelWhenChildMoves ends a followed log when its child has moved to another node.
@@ -319,6 +319,7 @@ var errChildMoved = errors.New("the child has left this node")
 type lineBatcher struct {
 	w       http.ResponseWriter
 	rc      *http.ResponseController
+	format  logFormat
 	onError func(error) // called when a write fails
 
 	lock           chan struct{} // one token; not a mutex, since synctest does not count waiting for one as blocked
@@ -329,26 +330,23 @@ type lineBatcher struct {
 	closed         bool
 }
 
-func newLineBatcher(w http.ResponseWriter, onError func(error)) *lineBatcher {
-	l := &lineBatcher{w: w, rc: http.NewResponseController(w), onError: onError, lock: make(chan struct{}, 1)}
-	defer l.acquireLock()()
+func newLineBatcher(w http.ResponseWriter, format logFormat, onError func(error)) *lineBatcher {
+	l := &lineBatcher{w: w, rc: http.NewResponseController(w), format: format, onError: onError, lock: make(chan struct{}, 1)}
+	l.acquireLock()
+	defer l.releaseLock()
 	l.timer = time.AfterFunc(lineDelay, l.onTimer) // sends the headers even if there is no line
 	return l
 }
 
-// acquireLock takes the lock and returns the function that releases it.
-func (l *lineBatcher) acquireLock() (unlock func()) {
-	l.lock <- struct{}{}
-	return func() { <-l.lock }
-}
+func (l *lineBatcher) acquireLock() { l.lock <- struct{}{} }
+func (l *lineBatcher) releaseLock() { <-l.lock }
 
 func (l *lineBatcher) addLine(line logs.Line) error {
-	data, err := encodeLine(line)
-	if err != nil {
+	l.acquireLock()
+	defer l.releaseLock()
+	if err := l.format.encodeLine(&l.buf, line); err != nil {
 		return err
 	}
-	defer l.acquireLock()()
-	l.buf.Write(data)
 	if l.buf.Len() >= lineBatch {
 		return l.flush()
 	}
@@ -359,14 +357,15 @@ func (l *lineBatcher) addLine(line logs.Line) error {
 	return nil
 }
 
-// onTimer sends the collected lines, or an empty line to keep the connection alive.
+// onTimer sends the collected lines, or else a message that keeps the connection alive.
 func (l *lineBatcher) onTimer() {
-	defer l.acquireLock()()
+	l.acquireLock()
+	defer l.releaseLock()
 	if l.closed {
 		return
 	}
 	if l.buf.Len() == 0 {
-		l.buf.WriteByte('\n')
+		l.format.encodeKeepAlive(&l.buf)
 	}
 	if err := l.flush(); err != nil {
 		l.onError(err)
@@ -389,59 +388,12 @@ func (l *lineBatcher) flush() error {
 
 // close sends the remaining lines and stops the batcher. It reports whether anything was ever sent.
 func (l *lineBatcher) close() (began bool) {
-	defer l.acquireLock()()
+	l.acquireLock()
+	defer l.releaseLock()
 	l.closed = true
 	l.timer.Stop()
 	if l.buf.Len() > 0 {
 		_ = l.flush()
 	}
 	return l.sentAny
-}
-
-const (
-	// maxLogMessage is the longest line of JSON that clients accept, including its newline.
-	maxLogMessage = 1 << 20
-	// maxLogPartText is the amount of text that always fits into maxLogMessage, even if every byte must
-	// be escaped.
-	maxLogPartText = 128 << 10
-)
-
-// logPart is a LogLine, or a part of a long one, as it is sent. The client joins the parts.
-type logPart struct {
-	apitype.LogLine
-	Raw  []byte `json:"raw,omitempty"`  // the text, if it is not UTF-8
-	More bool   `json:"more,omitempty"` // the next part has more of the text
-}
-
-// encodeLine returns one line of JSON or, if that would be too long, several.
-func encodeLine(l logs.Line) ([]byte, error) {
-	if len(l.Text) < maxLogMessage {
-		if data, err := encodePart(l, l.Text, false); len(data) <= maxLogMessage {
-			return data, err
-		}
-	}
-	var all []byte
-	for text := l.Text; text != ""; {
-		n := min(len(text), maxLogPartText)
-		for n < len(text) && n > maxLogPartText-utf8.UTFMax && !utf8.RuneStart(text[n]) {
-			n--
-		}
-		data, err := encodePart(l, text[:n], n < len(text))
-		if err != nil {
-			return nil, err
-		}
-		all, text = append(all, data...), text[n:]
-	}
-	return all, nil
-}
-
-func encodePart(l logs.Line, text string, more bool) ([]byte, error) {
-	p := logPart{More: more, LogLine: apitype.LogLine{
-		Stream: l.Stream, Text: text, Time: l.Time, Source: l.Source, Run: l.Run, Epoch: l.Epoch, Event: l.Event, Partial: l.Partial,
-	}}
-	if l.Source != "" && !utf8.ValidString(text) {
-		p.Raw = []byte(text)
-	}
-	data, err := json.Marshal(p)
-	return append(data, '\n'), err
 }
