@@ -2,6 +2,7 @@ package console
 
 import (
 	"encoding/json"
+	"io"
 	"os"
 	"strings"
 	"time"
@@ -28,17 +29,19 @@ func ShouldUseColor() bool {
 
 // PrintJSON prints the output of a command as indented JSON.
 func PrintJSON(c *cli.Context, v any) error {
-	e := json.NewEncoder(c.App.Writer)
-	e.SetEscapeHTML(false)
+	e := NewJSONEncoder(c.App.Writer)
 	e.SetIndent("", "  ")
 	return e.Encode(v)
 }
 
 // PrintJSONLine prints JSON on one line, for streams.
-func PrintJSONLine(c *cli.Context, v any) error {
-	e := json.NewEncoder(c.App.Writer)
+func PrintJSONLine(c *cli.Context, v any) error { return NewJSONEncoder(c.App.Writer).Encode(v) }
+
+// NewJSONEncoder returns an encoder for the output of commands.
+func NewJSONEncoder(w io.Writer) *json.Encoder {
+	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false)
-	return e.Encode(v)
+	return e
 }
 
 // ShortList joins the first five names with commas, and adds an ellipsis if there are more.

@@ -19,12 +19,8 @@ import (
 	"github.com/selfware/selfware/internal/cli/tty"
 )
 
-var (
-	// harmlessControls are the control characters that may reach a terminal: line ends, tabs and colors.
-	harmlessControls = regexp.MustCompile("\r?\n|\t|\x1b\\[[0-9;]{0,64}m")
-	// unfinishedControl matches the start of one of harmlessControls at the end of a write.
-	unfinishedControl = regexp.MustCompile("(\r|\x1b(\\[[0-9;]{0,64})?)$")
-)
+// unfinishedControl matches the start of a line end or a color at the end of a write.
+var unfinishedControl = regexp.MustCompile("(\r|\x1b(\\[[0-9;]*)?)$")
 
 // FilterIfTerminal returns a writer for stdout or stderr. If f is a terminal, control characters are
 // shown as codes, so that text from other users or from programs cannot send commands to it. Files and
@@ -36,7 +32,7 @@ func FilterIfTerminal(f *os.File) io.Writer {
 	return &terminalFilter{w: f}
 }
 
-// terminalFilter replaces all control characters but harmlessControls with their codes.
+// terminalFilter applies show.CleanOutput to all that is written.
 type terminalFilter struct {
 	w io.Writer
 
@@ -50,16 +46,8 @@ func (t *terminalFilter) Write(p []byte) (int, error) {
 	defer t.mu.Unlock()
 	text := t.pending + string(p)
 	end := lengthWithoutPartialSequence(text)
-	text, t.pending = strings.ToValidUTF8(text[:end], "\ufffd"), text[end:]
-	var b strings.Builder
-	done := 0
-	for _, at := range harmlessControls.FindAllStringIndex(text, -1) {
-		b.WriteString(show.Clean(text[done:at[0]]))
-		b.WriteString(text[at[0]:at[1]])
-		done = at[1]
-	}
-	b.WriteString(show.Clean(text[done:]))
-	if _, err := io.WriteString(t.w, b.String()); err != nil {
+	t.pending = text[end:]
+	if _, err := io.WriteString(t.w, show.CleanOutput(text[:end], true)); err != nil {
 		return 0, err
 	}
 	return len(p), nil
@@ -72,10 +60,7 @@ func lengthWithoutPartialSequence(text string) int {
 			return i
 		}
 	}
-	if at := unfinishedControl.FindStringIndex(text); at != nil {
-		return at[0]
-	}
-	return len(text)
+	return len(text) - len(unfinishedControl.FindString(text[max(0, len(text)-show.MaxColorLength):]))
 }
 
 // IsTerminal reports whether f is a terminal.

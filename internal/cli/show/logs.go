@@ -4,17 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
 )
 
 const logTimeLayout = "2006-01-02T15:04:05.000Z07:00"
-
-// harmlessControls matches the control characters that a program's log may send to the reader's
-// terminal: tabs and colors.
-var harmlessControls = regexp.MustCompile("\t|\x1b\\[[0-9;]*m")
 
 // Logs prints lines of logs as text.
 type Logs struct {
@@ -23,42 +18,68 @@ type Logs struct {
 	Timestamps bool // print the time and source of each line, and the starts and ends of runs
 	PathWidth  int  // width of the column with paths; 0 leaves it out
 
-	openLine string          // path and source of the partial line that was printed last
-	cutLines map[string]bool // paths and sources whose partial line was ended early by another line
+	openLine logOrigin          // of the partial line that was printed last; zero if there is none
+	cutLines map[logOrigin]bool // origins whose partial line was ended early by another line
+
+	prefixKey logPrefixKey // of the last line, since the next one often has the same prefix
+	prefix    string
+	buffer    []byte
+}
+
+// logOrigin is the child and the source of a line.
+type logOrigin struct{ path, source string }
+
+// logPrefixKey has all that the prefix of a line depends on.
+type logPrefixKey struct {
+	logOrigin
+	event  string
+	millis int64
 }
 
 // Print prints a line, or part of a line, of the child at path.
 func (p *Logs) Print(path string, l apitype.LogLine) error {
-	from := path + " " + l.Source
+	from := logOrigin{path, cmp.Or(l.Source, l.Stream)}
 	onlyEnd := p.cutLines[from] && l.Text == ""
 	delete(p.cutLines, from)
 	if onlyEnd || l.Event != "" && !p.Timestamps {
 		return nil
 	}
-	text := p.formatLineText(l)
-	if p.openLine != from {
-		text = p.formatLinePrefix(path, l) + text
-	}
-	if p.openLine != from && p.openLine != "" {
+	text := p.buffer[:0]
+	if p.openLine != from && p.openLine != (logOrigin{}) {
 		if p.cutLines == nil {
-			p.cutLines = make(map[string]bool)
+			p.cutLines = make(map[logOrigin]bool)
 		}
-		text, p.cutLines[p.openLine] = "\n"+text, true
+		text, p.cutLines[p.openLine] = append(text, '\n'), true
 	}
-	p.openLine = from
+	if p.openLine != from {
+		text = append(text, p.cachedLinePrefix(from, l)...)
+	}
+	text, p.openLine = append(text, p.formatLineText(l)...), from
 	if !l.Partial {
-		text, p.openLine = text+"\n", ""
+		text, p.openLine = append(text, '\n'), logOrigin{}
 	}
-	_, err := io.WriteString(p.W, text)
+	p.buffer = text
+	_, err := p.W.Write(text)
 	return err
+}
+
+func (p *Logs) cachedLinePrefix(from logOrigin, l apitype.LogLine) string {
+	key := logPrefixKey{logOrigin: from, event: l.Event}
+	if p.Timestamps {
+		key.millis = l.Time.UnixMilli()
+	}
+	if key != p.prefixKey {
+		p.prefixKey, p.prefix = key, p.formatLinePrefix(from.path, l)
+	}
+	return p.prefix
 }
 
 func (p *Logs) formatLinePrefix(path string, l apitype.LogLine) string {
 	var columns []string
 	if p.Timestamps {
-		at := fmt.Sprintf("%-*s", len(p.Style.Now.Format(logTimeLayout)), "-")
-		if !l.Time.IsZero() {
-			at = l.Time.Local().Format(logTimeLayout)
+		at := l.Time.Local().Format(logTimeLayout)
+		if l.Time.IsZero() {
+			at = fmt.Sprintf("%-*s", len(p.Style.Now.Format(logTimeLayout)), "-")
 		}
 		columns = append(columns, p.Style.colorize(dim, at))
 	}
@@ -87,18 +108,9 @@ func (p *Logs) formatLineText(l apitype.LogLine) string {
 	case !p.Style.Person:
 		return l.Text
 	}
-	var b strings.Builder
-	text, done := strings.ToValidUTF8(strings.TrimSuffix(l.Text, "\r"), "\ufffd"), 0
-	for _, at := range harmlessControls.FindAllStringIndex(text, -1) {
-		b.WriteString(Clean(text[done:at[0]]))
-		done = at[1]
-		if p.Style.Color || text[at[0]] == '\t' {
-			b.WriteString(text[at[0]:done])
-		}
+	text := CleanOutput(strings.ReplaceAll(strings.TrimSuffix(l.Text, "\r"), "\n", `\n`), p.Style.Color)
+	if strings.Contains(text, "\x1b") {
+		text += "\x1b[0m"
 	}
-	b.WriteString(Clean(text[done:]))
-	if strings.Contains(b.String(), "\x1b") {
-		b.WriteString("\x1b[0m")
-	}
-	return b.String()
+	return text
 }
