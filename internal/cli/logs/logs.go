@@ -115,21 +115,30 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 	if err := connect.AwaitLeader(c.Context, cl); err != nil { // or each of the next requests would wait
 		return err
 	}
-	r, names := logReader{c, cl, opt, newLogPrinter(c, opt)}, c.Args().Slice()
+	ctx, cancel := context.WithCancel(c.Context)
+	defer cancel()
+	printing, output := *c, newBatchedOutput(c.App.Writer, cancel)
+	printing.Context = ctx
+	err = logReader{&printing, cl, opt, newLogPrinter(c, opt, output)}.printNamedLogs(c.Args().Slice())
+	return cmp.Or(output.flush(), err)
+}
+
+// printNamedLogs prints the logs that the arguments of the command stand for.
+func (r logReader) printNamedLogs(names []string) error {
 	if len(names) > 1 {
 		return r.printWorkerLogs(names)
 	}
-	err = r.printWorkerLog(names[0])
+	err := r.printWorkerLog(names[0])
 	var p *apitype.Problem
 	if !errors.As(err, &p) || p.Code != apitype.CodeNotFound && p.Code != apitype.CodeBadRequest {
 		return err
 	}
 	// No worker has this path, so it may be a supervisor, a tree or a short name.
-	f, unclear := childpath.Resolve(c.Context, cl, names[0])
+	f, unclear := childpath.Resolve(r.c.Context, r.cl, names[0])
 	switch {
 	case unclear != nil:
 		return unclear
-	case len(f.Workers) == 0 && !opt.Follow:
+	case len(f.Workers) == 0 && !r.opt.Follow:
 		return r.printRemovedWorkers(f.Path, err)
 	case len(f.Workers) == 0 || f.Workers[0] == names[0]:
 		return err

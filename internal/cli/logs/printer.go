@@ -1,9 +1,8 @@
 package logs
 
 import (
-	"cmp"
+	"encoding/json"
 	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/urfave/cli/v2"
@@ -13,15 +12,6 @@ import (
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
 )
-
-const (
-	// maxBufferedBytes limits the memory of the lines that wait to be merged.
-	maxBufferedBytes = 256 << 20
-	// bufferedLineOverhead is about how many bytes a buffered line takes besides its text.
-	bufferedLineOverhead = 200
-)
-
-var errTooMuchToMerge = fmt.Errorf("cannot merge more than %d MiB of logs: select fewer lines with -n, --since or --grep, or name a single child and its --node", maxBufferedBytes>>20)
 
 // pathLine is a log line with the path of its child. In JSON the path appears only if the command may
 // print several children.
@@ -33,72 +23,60 @@ type pathLine struct {
 
 // logPrinter prints the lines of any number of logs, also from several goroutines.
 type logPrinter struct {
-	c   *cli.Context
-	opt client.LogOptions
+	c      *cli.Context
+	opt    client.LogOptions
+	output *batchedOutput
 
 	mu             sync.Mutex
 	text           show.Logs
+	json           *json.Encoder   // nil without --json
 	notedElsewhere map[string]bool // paths for which the notice that their output goes elsewhere was printed
 	buffering      bool            // lines are buffered until flushMerged
-	buffered       []pathLine
-	bufferedBytes  int
+	buffered       mergeBuffer
 }
 
-func newLogPrinter(c *cli.Context, opt client.LogOptions) *logPrinter {
+func newLogPrinter(c *cli.Context, opt client.LogOptions, output *batchedOutput) *logPrinter {
 	s := console.Style()
 	timestamps := c.Bool("timestamps") || s.Person && !c.IsSet("timestamps")
-	return &logPrinter{c: c, opt: opt, text: show.Logs{W: c.App.Writer, Style: s, Timestamps: timestamps}, notedElsewhere: make(map[string]bool)}
+	p := &logPrinter{c: c, opt: opt, output: output, text: show.Logs{W: output, Style: s, Timestamps: timestamps}, notedElsewhere: make(map[string]bool)}
+	if c.Bool("json") {
+		p.json = console.NewJSONEncoder(output)
+	}
+	return p
 }
 
 func (p *logPrinter) printOrBuffer(l pathLine) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.buffering {
-		return p.printLine(l)
+	if p.buffering {
+		return p.buffered.add(l)
 	}
-	p.bufferedBytes += len(l.Text) + bufferedLineOverhead
-	if p.bufferedBytes > maxBufferedBytes {
-		return errTooMuchToMerge
-	}
-	p.buffered = append(p.buffered, l)
-	return nil
+	return p.printLine(l)
 }
 
-// flushMerged prints the buffered lines, merged by time, and turns buffering off. The lines of one child
-// on one node keep their order, even if the clock jumped back.
+// flushMerged prints the buffered lines, merged by time, and turns buffering off.
 func (p *logPrinter) flushMerged() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	held := p.buffered
-	p.buffering, p.buffered = false, nil
-	order, times, latest := make([]int, len(held)), make([]int64, len(held)), make(map[[2]string]int64)
-	for i, l := range held {
-		log := [2]string{l.Path, l.earlierNode}
-		latest[log] = max(latest[log], l.Time.UnixMicro())
-		order[i], times[i] = i, latest[log]
-	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Or(cmp.Compare(times[a], times[b]), a-b) })
-	sorted := make([]pathLine, len(held))
-	for to, from := range order {
-		sorted[to] = held[from]
-	}
-	for _, l := range keepLastLines(sorted, p.opt) {
-		if err := p.printLine(l); err != nil {
+	p.buffering = false
+	for _, l := range keepLastLines(p.buffered.takeMerged(), p.opt) {
+		if err := p.printLine(l.expand()); err != nil {
 			return err
 		}
 	}
-	return nil
+	return p.output.flush()
 }
 
 func (p *logPrinter) printLine(l pathLine) error {
-	if p.c.Bool("json") {
+	if p.json != nil {
 		if p.text.PathWidth == 0 {
 			l.Path = ""
 		}
-		return console.PrintJSONLine(p.c, l)
+		return p.json.Encode(l)
 	}
 	if l.Event == apitype.LogElsewhere && !p.text.Timestamps && !p.notedElsewhere[l.Path] {
 		p.notedElsewhere[l.Path] = true
+		_ = p.output.flush() // earlier lines come before the notice; the next write returns an error again
 		fmt.Fprintf(p.c.App.ErrWriter, "%s: %s, because of the key `log` in its tree file\n", show.Clean(l.Path), show.Clean(l.Text))
 	}
 	if l.Event != "" && l.earlierNode != "" { // each node counts the runs from 1

@@ -85,7 +85,7 @@ func (r logReader) readEarlierLogs(workers, parents []string) (earlierResult, er
 	for _, node := range slices.Sorted(maps.Keys(e.failures)) {
 		fmt.Fprintf(r.c.App.ErrWriter, "warning: lines may be missing: could not ask node %s: %s\n", show.Clean(node), show.Clean(e.failures[node]))
 	}
-	return earlierResult{len(all) > 0, len(r.out.buffered) > 0, isRemoved}, nil
+	return earlierResult{len(all) > 0, len(r.out.buffered.lines) > 0, isRemoved}, nil
 }
 
 // canSearchRemovedChild reports whether path is a child that has a log but is no longer in any tree, and
@@ -250,17 +250,19 @@ func (e *earlierLogs) hasFailed(node string) bool {
 // keepLastLines applies the limit of opt again to each child that has lines from earlier nodes, since each
 // node has sent that many. lines are sorted by time. As on a node, the start or end of a run does not count,
 // and is left out if it is older than a line that is left out.
-func keepLastLines(lines []pathLine, opt client.LogOptions) []pathLine {
+func keepLastLines(lines []bufferedLine, opt client.LogOptions) []bufferedLine {
 	if opt.All {
 		return lines
 	}
 	hasEarlierNode := make(map[string]bool)
-	for _, l := range lines {
+	for _, line := range lines {
+		l := line.origin
 		hasEarlierNode[l.Path] = hasEarlierNode[l.Path] || l.earlierNode != ""
 	}
-	var kept []pathLine
+	var kept []bufferedLine
 	counts, isCut := make(map[[2]string]int), make(map[string]bool)
-	for _, l := range slices.Backward(lines) {
+	for _, line := range slices.Backward(lines) {
+		l := line.origin
 		key := [2]string{l.Path}
 		if opt.Last == 0 {
 			key[1] = cmp.Or(l.Source, l.Stream)
@@ -276,7 +278,7 @@ func keepLastLines(lines []pathLine, opt client.LogOptions) []pathLine {
 		default:
 			counts[key]++
 		}
-		kept = append(kept, l)
+		kept = append(kept, line)
 	}
 	slices.Reverse(kept)
 	return kept
