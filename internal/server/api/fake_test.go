@@ -438,6 +438,7 @@ type fakeLogs struct {
 	changed chan struct{}
 	opts    []logs.Options
 	fail    error        // after the lines
+	slow    bool         // the end of the log never comes
 	readers atomic.Int32 // the calls of Logs that have not returned
 }
 
@@ -485,7 +486,7 @@ func (f *fakeLogs) Logs(ctx context.Context, path string, opt logs.Options, emit
 			}
 		}
 		from += len(lines)
-		if !opt.Follow || fail != nil {
+		if !opt.Follow && !f.slow || fail != nil {
 			return fail
 		}
 		select {

@@ -285,7 +285,8 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 		return attemptResult{done: true}
 	}
 	writeAnswerHeader(w, res.StatusCode, res.Header)
-	if err := copyBody(w, res.Body, j.kind); err != nil && j.kind != follow && j.r.Context().Err() == nil {
+	err = copyBody(w, res.Body, j.kind)
+	if err != nil && j.kind != follow && (j.kind == readLogs || j.r.Context().Err() == nil) { // a log has no mark at its end
 		s.log.Debug("a forwarded answer broke off", "node", to.id, "path", j.r.URL.Path, "why", err)
 		panic(http.ErrAbortHandler) // the client must notice that the answer is incomplete
 	}

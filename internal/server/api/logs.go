@@ -276,10 +276,14 @@ func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, format log
 	out := newLineBatcher(w, format, cancel)
 	err := s.cfg.Logs.Logs(ctx, path, opt, out.addLine)
 	began := out.close()
-	if err == nil || ctx.Err() != nil {
-		return // the child has moved, or the client is gone
+	if err == nil || opt.Follow && ctx.Err() != nil {
+		return // a follower asks again, for example after the child has moved
 	}
 	p := s.toProblem(err)
+	if ctx.Err() != nil {
+		p = newProblem(http.StatusBadGateway, apitype.CodeUnreachable, fmt.Sprintf(
+			"cannot read the rest of the log of %s: node %s is stopping, or your access has changed", path, s.cfg.Self.Name))
+	}
 	if !began {
 		writeProblem(w, p)
 		return

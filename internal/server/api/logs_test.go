@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/logstream"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/tree"
@@ -295,6 +296,64 @@ func TestANodeWithoutACopyIsClosed(t *testing.T) {
 		known, _ := m.tls(t)("GET", path, "", ann)
 		if stranger != 401 || known != 200 {
 			t.Errorf("%s: %d without a credential, %d with one", path, stranger, known)
+		}
+	}
+}
+
+// TestALogThatIsCutOffIsAnError, whether the node with the log stops or the node that passes it on.
+func TestALogThatIsCutOffIsAnError(t *testing.T) {
+	for stopped := range 2 {
+		w := shopWorld(t, 2)
+		w.nodes[1].logs.slow = true
+		w.nodes[1].logs.write("shop/store", "stdout", "one")
+		err := w.nodes[0].client(t).Logs(t.Context(), "shop/store", client.LogOptions{}, func(apitype.LogLine) error {
+			w.nodes[stopped].stop()
+			return nil
+		})
+		if err == nil {
+			t.Errorf("n%d has stopped, and the client takes the log for complete", stopped+1)
+		}
+	}
+}
+
+// TestBothFormatsOfLogsHaveTheSameLines: the client gets JSON from a node that ignores its header Accept.
+func TestBothFormatsOfLogsHaveTheSameLines(t *testing.T) {
+	w := shopWorld(t, 2)
+	at := time.Date(2026, 11, 4, 3, 0, 0, 123456789, time.UTC)
+	w.nodes[1].logs.lines = map[string][]logs.Line{"shop/store": {
+		{Stream: "selfware", Source: "selfware", Text: "run 2 started", Event: "start", Time: at, Run: 2, Epoch: 7},
+		{Stream: "stdout", Source: "before_start", Text: "größe \xff\x00<\r", Time: at, Partial: true},
+		{Stream: "stderr", Source: "stderr", Text: strings.Repeat("€\x01\xff", 800_000)},
+		{Stream: "stdout"},
+		{Stream: "stdout", Text: "no details \xff\xfe"},
+	}}
+	var want []apitype.LogLine
+	for _, l := range w.nodes[1].logs.lines["shop/store"] {
+		want = append(want, apitype.LogLine{Stream: l.Stream, Text: l.Text, Time: l.Time, Source: l.Source, Run: l.Run, Epoch: l.Epoch, Event: l.Event, Partial: l.Partial})
+	}
+	want[4].Text = "no details \ufffd\ufffd"
+	w.nodes[1].logs.fail = errors.New("bad disk")
+	for _, format := range []string{logstream.ContentType, "application/x-ndjson"} {
+		node := httptest.NewServer(http.HandlerFunc(func(answer http.ResponseWriter, r *http.Request) {
+			if format != logstream.ContentType {
+				r.Header.Del("Accept")
+			}
+			w.nodes[0].server.Handler().ServeHTTP(answer, api.AsLocalRoot(r))
+			if got := answer.Header().Get("Content-Type"); r.URL.Path == "/v1/logs" && got != format {
+				t.Errorf("the answer is %s instead of %s", got, format)
+			}
+		}))
+		defer node.Close()
+		c := must(client.New(client.Config{API: node.URL}))(t)
+		defer c.Close()
+		var got []apitype.LogLine
+		err := c.Logs(t.Context(), "shop/store", client.LogOptions{}, func(l apitype.LogLine) error {
+			got = append(got, l)
+			return nil
+		})
+		wantCode(t, err, apitype.CodeInternal, "bad disk")
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %.40v, want %.40v", format, got, want)
 		}
 	}
 }
