@@ -124,6 +124,10 @@ func Part(args []string) error {
 		return runCopyingProxy(args[0], args[1])
 	case roleImageRow:
 		return runPart(args[0], runImageRow)
+	case rolePrinter:
+		return runPart(args[0], runPrinter)
+	case roleChecksum:
+		return runChecksum()
 	case rolePort:
 		return runPart(args[0], runClusterPort)
 	}

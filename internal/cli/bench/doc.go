@@ -17,6 +17,7 @@
 //     front of it if they are installed.
 //   - For the rows about files and volumes: the commands apply and move, and an rsync daemon and two
 //     PostgreSQL servers if they are installed.
+//   - For the rows about logs and exec: a child that prints lines, and the same program in Docker if it is installed.
 //   - For the rows about images: the container runtime alone, and `docker run` if Docker is installed.
 //     Each of these rows runs in a process with its own network namespace.
 //
@@ -29,7 +30,7 @@
 // Every row finishes within a time limit, or fails with an error that says what did not happen. When Run
 // returns, even after a signal, all processes that it started are dead and its temporary folder is
 // removed. If the benchmark itself is killed with SIGKILL, the parent-death signal kills its processes,
-// and only the temporary folder stays, and in row z1 a container of the floor or of Docker.
+// and only the temporary folder stays, and in rows l3, l4 and z1 a container of the floor or of Docker.
 //
 // # Statistics
 //

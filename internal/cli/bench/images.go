@@ -11,7 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strings"
+	"slices"
 
 	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/oci"
@@ -76,35 +76,21 @@ func (b *build) writeArchive() error {
 // timeDockerRuns returns the milliseconds from each `docker run` of an image to the child's first instruction. It
 // returns no samples if Docker is not installed or does not answer.
 func (l *lab) timeDockerRuns(ctx context.Context, b *build, count int) (samples []float64, err error) {
-	program := l.findInstalledProgram("docker", "docker.io")
-	if program == "" {
-		return nil, nil
-	}
-	docker := func(ctx context.Context, args ...string) (string, error) {
-		out, err := runCommand(newCommand(ctx, program, args...), nil)
-		return strings.TrimSpace(out), err
-	}
-	if _, err := docker(ctx, "load", "--input", b.archive); err != nil {
-		l.logProgress("going on without the comparison with Docker: %v", err)
-		return nil, nil
-	}
 	const name = "docker"
-	container, cleanUp := fmt.Sprint("selfware-bench-", os.Getpid()), context.WithoutCancel(ctx)
-	defer func() {
-		_, failed := docker(cleanUp, "rmi", imageName())
-		err = errors.Join(err, failed)
-	}()
-	args := append([]string{"run", "--detach", "--name", container, "--volume", l.childStarts.path() + ":" + l.childStarts.path(), imageName()}, l.argv...)
-	for range count {
-		w := l.childStarts.expectStarts(name)
-		var starts map[string]childStart
-		if _, err = docker(ctx, append(args, name)...); err == nil {
-			starts, err = w.wait(ctx, readyTimeout)
+	args := slices.Concat([]string{"--volume", l.childStarts.path() + ":" + l.childStarts.path(), imageName()}, l.argv, []string{name})
+	err = l.withDocker(ctx, b, func(docker dockerProgram) (err error) {
+		for docker != "" && err == nil && len(samples) < count {
+			w := l.childStarts.expectStarts(name)
+			err = docker.withContainer(ctx, args, func() error {
+				starts, err := w.wait(ctx, readyTimeout)
+				samples = append(samples, toMillis(starts[name].at-w.after))
+				return err
+			})
 		}
-		if _, failed := docker(cleanUp, "rm", "--force", container); err != nil || failed != nil {
-			return nil, errors.Join(err, failed)
-		}
-		samples = append(samples, toMillis(starts[name].at-w.after))
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
 	return samples, nil
 }
