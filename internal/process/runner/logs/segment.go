@@ -2,9 +2,10 @@ package logs
 
 import (
 	"bufio"
-	"compress/gzip"
 	"io"
 	"os"
+
+	"github.com/klauspost/compress/gzip"
 )
 
 // fileView reads a file up to the size that it had when the log was last locked.
@@ -41,7 +42,7 @@ func (v *fileView) open(root *os.Root, path string) (err error) {
 func (v *fileView) readFromStart() (io.Reader, error) {
 	v.pos = 0
 	if v.compressed && v.limit > 0 {
-		return gzip.NewReader(v)
+		return gzip.NewReader(bufio.NewReaderSize(v, 32<<10))
 	}
 	return v, nil
 }
