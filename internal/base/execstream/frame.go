@@ -14,9 +14,6 @@ import (
 // Protocol is the value of the header Upgrade with which a client asks for this protocol.
 const Protocol = "selfware-exec"
 
-// InputPipeSize is the capacity that a command's standard input should have, so that a batch of input fits in one write.
-const InputPipeSize = inputBatch
-
 // MaxWrite is the most bytes that either side writes at once. Whoever passes the connection on needs a buffer of this size to
 // keep these writes whole.
 const MaxWrite = inputBatch / maxData * (headerSize + maxData)

@@ -157,6 +157,7 @@ func attachToCommand(c *cli.Context, command *execstream.Client, hasTerminal boo
 	defer input.Wait()
 	running, stopInput := context.WithCancel(attached)
 	defer stopInput()
+	execstream.GrowInputPipe(os.Stdin)
 	input.Go(func() { command.SendInput(running, console.CancelableStdin{Context: running}) })
 	input.Go(func() { sendResizes(running, command, resizes) })
 	return command.Wait(stdout, c.App.ErrWriter)

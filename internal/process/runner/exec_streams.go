@@ -29,7 +29,7 @@ func openExecStreams(t *execstream.Terminal) (ours, theirs execStreams, err erro
 		ours[i], theirs[i], err = os.Pipe()
 	}
 	if err == nil {
-		_, _ = unix.FcntlInt(theirs[0].Fd(), unix.F_SETPIPE_SZ, execstream.InputPipeSize) // a smaller pipe is only slower
+		execstream.GrowInputPipe(theirs[0])
 	}
 	return ours, theirs, err
 }
