@@ -25,7 +25,7 @@ func benchCommand() *cli.Command {
 			flags.JSON(),
 			&cli.StringFlag{Name: "markdown", Usage: "write the results as a table between the markers in this Markdown `FILE`"},
 			&cli.StringFlag{Name: "child", Usage: "supervise `PROGRAM` instead of the built-in child (the Go package bench documents what it must do)"},
-			&cli.IntFlag{Name: "percent", Value: 100, Usage: "run the benchmarks l2, n2, q to r and u to z6 at `N` percent of their size"},
+			&cli.IntFlag{Name: "percent", Value: 100, Usage: "run the benchmarks l2 to l4, n2, q to r and u to z6 at `N` percent of their size"},
 			&cli.StringFlag{Name: "logs", Usage: "keep the nodes' logs and exit codes from the benchmarks q to r in `DIR`"},
 		},
 		Action: runBench,
