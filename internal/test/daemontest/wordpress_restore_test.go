@@ -102,7 +102,7 @@ func (b *blog) restoreFromRepository() {
 		b.connect(n)
 	}
 	b.formCluster()
-	b.expect("sw access ca", "CERTIFICATE") // a new cluster refuses secrets until it has made its keys
+	b.expect("sw access ca", "CERTIFICATE")                                      // a new cluster refuses secrets until it has made its keys
 	b.operateInProject(setBackupPassword+"; sw apply blog.yaml --wait --yes", 0) // it starts with empty volumes
 	b.operate("sw volumes backups", 0)
 	for _, volume := range []string{blogDBVolume, blogHTMLVolume} {
