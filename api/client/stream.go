@@ -102,18 +102,16 @@ func (c *Client) openStream(ctx context.Context, r request) (*http.Response, *bu
 	return res, bufio.NewReaderSize(activityReader{res.Body, silent}, 32<<10), nil
 }
 
-// activityReader restarts the timer whenever something arrives.
+// activityReader runs the timer only while a read waits, so the caller may pause for as long as it likes.
 type activityReader struct {
 	io.Reader
 	silent *time.Timer
 }
 
 func (a activityReader) Read(p []byte) (int, error) {
-	n, err := a.Reader.Read(p)
-	if n > 0 {
-		a.silent.Reset(maxSilence)
-	}
-	return n, err
+	a.silent.Reset(maxSilence)
+	defer a.silent.Stop()
+	return a.Reader.Read(p)
 }
 
 // readLine reads one line of at most maxLine bytes, without its line ending.

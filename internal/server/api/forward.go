@@ -285,6 +285,9 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 		return attemptResult{done: true}
 	}
 	writeAnswerHeader(w, res.StatusCode, res.Header)
+	if j.kind == readLogs {
+		defer letReaderPause(ctx, w)()
+	}
 	err = copyBody(w, res.Body, j.kind)
 	if err != nil && j.kind != follow && (j.kind == readLogs || j.r.Context().Err() == nil) { // a log has no mark at its end
 		s.log.Debug("a forwarded answer broke off", "node", to.id, "path", j.r.URL.Path, "why", err)
@@ -352,7 +355,9 @@ func copyBody(w http.ResponseWriter, body io.Reader, k requestKind) error {
 	}
 	buf := make([]byte, size)
 	for n := 0; ; {
-		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout))
+		if k != readLogs {
+			_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout))
+		}
 		if _, err := w.Write(buf[:n]); err != nil {
 			return err
 		}

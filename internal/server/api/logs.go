@@ -265,6 +265,7 @@ func (s *Server) hasChildMovedAway(path string) (gone bool) {
 // was sent yet, and otherwise as the last line. Unless stayOnNode is set, following stops when the child
 // moves.
 func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, format logFormat, path string, stayOnNode bool, opt logs.Options) {
+	defer letReaderPause(ctx, w)()
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -293,6 +294,23 @@ func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, format log
 	_, _ = w.Write(last.Bytes())
 }
 
+// letReaderPause lifts the time limit on writes until ctx ends or end is called. A person may read a log in a pager, and a log
+// cannot be continued on a new connection. Such a reader holds no more than a follower of a quiet log does.
+func letReaderPause(ctx context.Context, w http.ResponseWriter) (end func()) {
+	rc := http.NewResponseController(w)
+	_ = rc.SetWriteDeadline(time.Time{})
+	ctx, cancel := context.WithCancel(ctx)
+	var limiter sync.WaitGroup
+	limiter.Go(func() {
+		<-ctx.Done()
+		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout))
+	})
+	return func() {
+		cancel()
+		limiter.Wait()
+	}
+}
+
 // cancelWhenChildMoves ends a followed log when its child has moved to another node.
 func (s *Server) cancelWhenChildMoves(ctx context.Context, cancel context.CancelCauseFunc, path string) {
 	for {
@@ -319,7 +337,7 @@ func (s *Server) cancelWhenChildMoves(ctx context.Context, cancel context.Cancel
 var errChildMoved = errors.New("the child has left this node")
 
 // lineBatcher collects log lines and sends them in batches, with little delay. It holds its lock while
-// it writes, so addLine waits for a slow client, but at most for writeTimeout.
+// it writes, so addLine waits for a slow client.
 type lineBatcher struct {
 	w       http.ResponseWriter
 	rc      *http.ResponseController
@@ -381,7 +399,6 @@ func (l *lineBatcher) onTimer() {
 
 func (l *lineBatcher) flush() error {
 	l.sentAny = true
-	_ = l.rc.SetWriteDeadline(time.Now().Add(writeTimeout))
 	_, err := l.w.Write(l.buf.Bytes())
 	l.buf.Reset()
 	if err != nil {

@@ -114,32 +114,47 @@ func head(t *testing.T, r *bufio.Reader) {
 }
 
 func TestASlowFollowerIsCutOff(t *testing.T) {
-	for _, path := range []string{"/v1/events/stream?since=0", "/v1/logs?path=shop/store&follow=true"} {
-		t.Run(path, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, w *world, p *pipes) {
-				w.must(applyShop(t))
-				w.start("shop/store", w.nodes[0], 1)
-				for range 2000 {
-					w.nodes[0].logs.write("shop/store", "stdout", strings.Repeat("x", 40))
-				}
-				conn, r := p.ask(t, path)
-				defer conn.Close()
-				head(t, r)
-				w.noise(500)
-				time.Sleep(16 * time.Second) // it reads nothing for longer than the server waits
-				conn.SetReadDeadline(time.Now().Add(time.Second))
-				if _, err := io.Copy(io.Discard, r); errors.Is(err, os.ErrDeadlineExceeded) {
-					t.Error("the stream goes on")
-				}
-				// Its place is free again, and the server well.
-				for range 3 {
-					c, r := p.ask(t, path)
-					head(t, r)
-					c.Close()
-				}
-			})
-		})
-	}
+	const path = "/v1/events/stream?since=0"
+	inBubble(t, func(t *testing.T, w *world, p *pipes) {
+		w.must(applyShop(t))
+		conn, r := p.ask(t, path)
+		defer conn.Close()
+		head(t, r)
+		w.noise(500)
+		time.Sleep(16 * time.Second) // it reads nothing for longer than the server waits
+		conn.SetReadDeadline(time.Now().Add(time.Second))
+		if _, err := io.Copy(io.Discard, r); errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Error("the stream goes on")
+		}
+		// Its place is free again, and the server well.
+		for range 3 {
+			c, r := p.ask(t, path)
+			head(t, r)
+			c.Close()
+		}
+	})
+}
+
+func TestALogWaitsForItsReader(t *testing.T) {
+	const lines = 10_000
+	inBubble(t, func(t *testing.T, w *world, p *pipes) {
+		w.must(applyShop(t))
+		w.start("shop/store", w.nodes[0], 1)
+		for range lines {
+			w.nodes[0].logs.write("shop/store", "stdout", strings.Repeat("x", 40))
+		}
+		conn, r := p.ask(t, "/v1/logs?path=shop/store&tail=100000")
+		defer conn.Close()
+		res, err := http.ReadResponse(r, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(10 * time.Minute)
+		text, err := io.ReadAll(res.Body)
+		if got := strings.Count(string(text), "stdout"); err != nil || got != lines {
+			t.Errorf("the reader has got %d of %d lines: %v", got, lines, err)
+		}
+	})
 }
 
 func applyShop(t *testing.T) fsm.Command {
