@@ -207,7 +207,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 }
 
 // fetchMigrations returns the migrations that --wait must wait for. It must be called before the trees are applied.
-func (r applyRequest) fetchMigrations(c *cli.Context, cl *client.Client) ([]show.Migration, error) {
+func (r applyRequest) fetchMigrations(c *cli.Context, cl *client.Client) ([]string, error) {
 	if !c.Bool("wait") {
 		return nil, nil
 	}
@@ -244,7 +244,7 @@ type submittedDeploy struct {
 	texts      []string       // the tree files as they were sent
 	plans      []apitype.Plan // the result of previewApply
 	backups    []addedBackup
-	migrations []show.Migration
+	migrations []string
 }
 
 func (r applyRequest) waitForDeploy(c *cli.Context, cl *client.Client, d submittedDeploy) error {

@@ -77,7 +77,7 @@ type Change struct {
 	// StartTime is how long the children may take to start, if that is known.
 	StartTime time.Duration
 	// Migrations is as in show.Wait.
-	Migrations []show.Migration
+	Migrations []string
 	// SecretEnv has NAME=value for the encrypted values of the change, which quoted output must not show.
 	SecretEnv []string
 	// Applied has the trees of a deploy.
@@ -101,11 +101,7 @@ func (change Change) chooseTimeout(c *cli.Context) time.Duration {
 	if c.IsSet("timeout") {
 		return c.Duration("timeout")
 	}
-	limit := max(c.Duration("timeout"), 2*change.StableFor, change.StartTime)
-	for _, m := range change.Migrations {
-		limit = max(limit, m.Deadline)
-	}
-	return limit
+	return max(c.Duration("timeout"), 2*change.StableFor, change.StartTime)
 }
 
 // newConfirmation returns show.Wait.Confirm. It adds to Change.Confirm that the ports of a new revision must work.

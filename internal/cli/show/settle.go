@@ -31,8 +31,8 @@ type Wait struct {
 	// StableAfterCrash is the shortest time for which a worker must be up again after a crash. It matters only if it is
 	// longer than Stable. An exit with code 0 does not count as a crash here.
 	StableAfterCrash time.Duration
-	// Migrations must exit before the wait ends (settling_migrations.go).
-	Migrations []Migration
+	// Migrations has the paths of the workers that must exit before the wait ends, if the change runs them.
+	Migrations []string
 
 	Tree func(ctx context.Context, name string) (apitype.TreeStatus, error)
 	// Events returns the events since the last call, or the latest events on the first call.
@@ -56,7 +56,6 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 		trees = append(trees, &settlingTree{
 			Wait: w, began: time.Now(), tree: apitype.TreeStatus{Name: name}, lastNode: make(map[string]string),
 			lastEpoch: make(map[string]tree.Epoch), noticed: make(map[string]bool), runs: make(map[string]*runHistory),
-			printedLines: make(map[string]bool),
 		})
 	}
 	spinner := progress.Begin(ctx, "the cluster")

@@ -31,8 +31,6 @@ type settlingTree struct {
 	rollout   string                         // the state of the update that was printed last
 	printedUp bool                           // the notice that all children are up was printed
 
-	printedLines map[string]bool // by printOnce
-
 	upSince time.Time              // zero while something is not up
 	waited  bool                   // some child was not up at an earlier poll
 	crashed time.Time              // when the last crash became known
@@ -110,8 +108,8 @@ func (t *settlingTree) describeWhatIsMissing() string {
 		return fmt.Sprintf("an instance of %s to stay up for %v", t.awaitedPool, t.Stable)
 	case unrecovered != nil:
 		return fmt.Sprintf("%s to stay up for %v after its crash", unrecovered.lastCrash.path, unrecovered.needs)
-	case len(t.listRunningMigrations()) > 0:
-		return "the exit of " + t.listRunningMigrations()[0].Path
+	case t.findRunningMigration() != "":
+		return "the exit of " + t.findRunningMigration()
 	case !t.Style.Person:
 		return fmt.Sprintf("%s to stay up for %v", t.tree.Name, t.Stable)
 	}

@@ -20,8 +20,7 @@ func TestApplyWaitsForAMigrationThatNothingWaitsFor(t *testing.T) {
 		return []string{"apply", path, "--wait", "--stable-for=0s", "--data", c.Nodes[0].Dir}
 	}
 	c.CLI(applyArgs("5m", "first", "true")...)
-	c.refuses("exit code 3", applyArgs("5m", "added", "sleep 3; exit 3")...)
-	c.CLI(applyArgs("5m", "second", "sleep 3")...)
-	c.expect("shop/second: finished", "why", "shop/second")
-	c.refuses("shop/second is still running", append(applyArgs("3s", "second", "sleep 1000"), "--timeout=15s")...)
+	c.expect("shop/first: finished", "why", "shop/first")
+	c.refuses("shop/first is still running", append(applyArgs("3s", "first", "sleep 1000"), "--timeout=15s")...)
+	c.CLI(applyArgs("5m", "queue", "sleep 1000")...) // a new worker may be a service
 }
