@@ -24,9 +24,6 @@ import (
 // This file stops a deploy that would serve an empty volume, although another cluster has left backups of that volume. It is
 // not part of riskReview, because a repository can only be read once the deploy has set its secrets.
 
-// maxOfferedBackups is how many backups a refusal offers. With more, it offers none, so that it favours none.
-const maxOfferedBackups = 5
-
 // confirmEmptyVolumes returns an error if the trees would serve such a volume, unless the user agrees. A repository that cannot
 // be read may have such backups.
 func confirmEmptyVolumes(c *cli.Context, cl *client.Client, texts []string) error {
@@ -91,25 +88,28 @@ func isUnknownRoute(p *apitype.Problem) bool {
 	return p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed
 }
 
-// describeEarlierBackups says what the search has found, and how to restore it.
+// describeEarlierBackups says what the search has found, and what to do next. It offers no backup, because this cluster may
+// have made newer ones.
 func describeEarlierBackups(found apitype.Backups) string {
 	var lines, volumes []string
 	for _, fault := range found.Faults {
 		lines = append(lines, show.Clean("warning: it is not known whether a new volume has earlier backups: "+fault))
+	}
+	if len(found.Faults) > 0 {
+		lines = append(lines, "Check the repository's address and password, and apply this file again.")
 	}
 	for _, b := range found.Backups {
 		if name := strings.Join(strings.Split(b.Volume, "/")[:2], "/"); !slices.Contains(volumes, name) {
 			volumes = append(volumes, name)
 		}
 	}
-	if len(volumes) == 0 {
-		return strings.Join(lines, "\n")
+	if len(volumes) > 0 {
+		lines = append(lines,
+			show.Clean("warning: "+textutil.AndList(volumes)+" would start empty, but the repository has backups from another cluster. To restore them:"),
+			"  1. Apply only the children that have `backup`, without URLs and published ports, unless you have done that already.",
+			"     In a Compose file, give the other services `profiles: [later]`.",
+			"  2. Run `"+cmdline.Format("volumes backups")+"`, and give the name of a backup to `"+cmdline.Format("volumes restore")+"`.",
+			"  3. Apply this file again.")
 	}
-	lines = append(lines, show.Clean("warning: "+textutil.AndList(volumes)+" would start empty, but the repository has backups from another cluster."),
-		"To restore them, first apply only the children that have `backup`, without their URLs and published ports. Then restore "+
-			"each volume, and apply this file again.")
-	if len(found.Backups) > maxOfferedBackups {
-		return strings.Join(append(lines, "`"+cmdline.Format("volumes backups")+"` will list the backups."), "\n")
-	}
-	return strings.Join(append(lines, show.RestoreCandidates(found.Backups, "")...), "\n")
+	return strings.Join(lines, "\n")
 }

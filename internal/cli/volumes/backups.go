@@ -111,8 +111,8 @@ func removeBackup(c *cli.Context, cl *client.Client) error {
 }
 
 func noBackupError(volume string) error {
-	return fmt.Errorf("no volume with the name %s has a backup or the key backup; `%s` lists the names, and a repository is "+
-		"read only after you have applied a tree file that names it", volume, cmdline.Format("volumes"))
+	return fmt.Errorf("no volume with the name %s has a backup or the key backup; `%s` lists the names; to restore from a repository, "+
+		"first apply a tree file that names it", volume, cmdline.Format("volumes"))
 }
 
 func restoreVolume(c *cli.Context, cl *client.Client) error {

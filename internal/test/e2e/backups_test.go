@@ -229,7 +229,7 @@ func TestNewClusterDoesNotServeAnEmptyVolume(t *testing.T) {
 		c.refuses(why, "apply", filepath.Join(c.shared, "shop.yaml"), "--data", c.Nodes[0].Dir)
 	}
 	expectRefusal("wrong password", shop("wrong", web))
-	expectRefusal("volumes restore shop/data", shop("right", web))
+	expectRefusal("shop/data would start empty", shop("right", web))
 	if out := c.run("volumes"); strings.Contains(out, counterVolume) {
 		t.Fatalf("a refused deploy has created the volume:\n%s", out)
 	}
@@ -238,7 +238,7 @@ func TestNewClusterDoesNotServeAnEmptyVolume(t *testing.T) {
 	c.run("delete", "shop", "--purge", "--yes")
 
 	c.Submit(shop("right", ""), "--wait", "--stable-for=0s")
-	expectRefusal("volumes restore shop/data", shop("right", web))
+	expectRefusal("shop/data would start empty", shop("right", web))
 	c.run("volumes", "restore", counterVolume, "--yes")
 	c.Submit(shop("right", web))
 	c.expect("apples", "volumes", "export", counterVolume)
