@@ -83,7 +83,7 @@ func (g *guide) follow(t *testing.T, blocks []block) {
 		return
 	}
 	for _, tree := range g.Status().Trees {
-		g.CLI("delete", tree.Name, "--wait", "--data", g.Nodes[0].Dir)
+		g.CLI("delete", tree.Name, "--wait", "--yes", "--data", g.Nodes[0].Dir)
 	}
 }
 
