@@ -1,6 +1,6 @@
 # The image of one node. If you cannot reach a registry, scripts/build-base-images.sh builds
 # the two base images from Debian packages.
-ARG GO_IMAGE=golang:1.26-bookworm
+ARG GO_IMAGE=golang:1.27-bookworm
 ARG RUN_IMAGE=debian:bookworm-slim
 
 FROM ${GO_IMAGE} AS build

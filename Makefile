@@ -98,12 +98,6 @@ test-fresh: download-test
 	@scripts/test-deps.sh test-fresh
 	@GO=$(GO) scripts/test-fresh.sh
 
-# "make demo" and "make test" with the newest release of Go.
-NEWER_GO ?= go1.27.3
-.PHONY: test-newer-go
-test-newer-go:
-	@GO=$(GO) scripts/test-newer-go.sh $(NEWER_GO)
-
 download-test:
 	@$(DOWNLOAD) . $(GOTESTSUM)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Provides the base images of the Dockerfile, golang:1.26-bookworm and debian:bookworm-slim. It keeps an image
+# Provides the base images of the Dockerfile, golang:1.27-bookworm and debian:bookworm-slim. It keeps an image
 # that exists, and pulls a missing one. If that fails, it builds the image from Debian's packages and this
 # machine's Go, which takes about a minute. With --make it never contacts a registry; the tests use that.
 #
@@ -11,7 +11,7 @@ set -euo pipefail
 
 suite=bookworm
 run_image=debian:$suite-slim
-go_image=golang:1.26-$suite
+go_image=golang:1.27-$suite
 mirror=${SELFWARE_MIRROR:-http://deb.debian.org/debian}
 cache=${SELFWARE_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/selfware}
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
@@ -57,11 +57,11 @@ debian() {
 	rm -rf "$1"/var/cache/apt/* "$1"/var/lib/apt/lists/* "$1"/usr/share/{doc,man,locale}/*
 }
 
-# go_root prints the folder of this machine's Go 1.26. Any other Go downloads the version that go.mod names.
+# go_root prints the folder of this machine's Go 1.27. Any other Go downloads the version that go.mod names.
 go_root() {
 	local version
 	version=$(go env GOVERSION) || fail "make $go_image: there is no working Go on this machine"
-	if [[ $version == go1.26* ]]; then
+	if [[ $version == go1.27* ]]; then
 		go env GOROOT
 	else
 		version=$(sed -n 's/^toolchain //p' "$(dirname "$0")/../go.mod")

@@ -121,7 +121,7 @@ func (f settingsFile) explain(err error) error {
 		offset, cause := f.explainJSONSyntaxError(syntax)
 		return f.errorAt(offset, errors.New(cause))
 	case errors.As(err, &mismatch):
-		key, _, _ := strings.Cut(mismatch.Field, ".") // since Go 1.27, the path goes on into maps and lists
+		key, _, _ := strings.Cut(mismatch.Field, ".") // the path goes on into maps and lists
 		what := cmp.Or(strings.ToLower(key), "the file")
 		if (what == "labels" || what == "seeds") && mismatch.Type.Kind() == reflect.String {
 			what = "each value in " + what
@@ -157,7 +157,7 @@ func (f settingsFile) explainJSONSyntaxError(err *json.SyntaxError) (offset int,
 		return offset, "the file ends too early; a closing bracket or quote is missing"
 	}
 	offset = max(0, int(err.Offset)-1)
-	_, size := utf8.DecodeLastRune(f.text[:offset+1]) // since Go 1.27, the offset is at a character's last byte
+	_, size := utf8.DecodeLastRune(f.text[:offset+1]) // the offset is at a character's last byte
 	offset -= size - 1
 	char, _ := utf8.DecodeRune(f.text[offset:])
 	before := bytes.TrimRight(f.text[:offset], space)

@@ -39,7 +39,6 @@ mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume interna
 suite test 4 "$everyday" .
 suite test-ci 17 "$tools" .
 when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code"
-when='has_turn 1' suite test-newer-go 8 "$everyday" "$code"
 suite lint 1 '' .
 when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer internal/relay internal/test/compat"

@@ -3,7 +3,6 @@ package schedule
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 	_ "time/tzdata" // for machines without zone files
@@ -27,10 +26,6 @@ const searchYears = 40
 
 // starBit is the bit with which the library marks a field that contains *.
 const starBit = 1 << 63
-
-// rangeToSunday matches a range of weekdays with a step that ends on Sunday, such as sat-sun/2. The library
-// counts Sunday twice in it, as 7 and as 0, unless the range ends with 7.
-var rangeToSunday = regexp.MustCompile(`(?i)\b(0*[1-6]|mon|tue|wed|thu|fri|sat)-(?:0+|sun)/`)
 
 var (
 	parser     = cron.MustNewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Extended).WithMaxSearchYears(searchYears)
@@ -106,9 +101,7 @@ func (s *Schedule) parseFields(fields []string) error {
 		return fmt.Errorf(`a cron expression has 5 fields (minute, hour, day, month, day of the week), not %d; write "15 3 * * *", "@hourly", "every 10m" or "manual"`, len(fields))
 	}
 	rewritten := cronstep.Rewrite(fields)
-	rewritten[4] = rangeToSunday.ReplaceAllString(rewritten[4], "${1}-7/")
-	rewritten = cronstep.Rewrite(rewritten) // that range is shorter now, so its step may be too large
-	for i, field := range fields {          // one at a time, since the library's errors do not name the field
+	for i, field := range fields { // one at a time, since the library's errors do not name the field
 		alone := strings.Fields("* * * * *")
 		alone[i] = rewritten[i]
 		if _, err := parser.Parse(strings.Join(alone, " ")); err != nil || strings.Contains(","+field+",", ",,") {

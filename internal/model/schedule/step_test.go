@@ -86,6 +86,7 @@ func TestRandomValueIsWithinItsRangeAndStaysTheSame(t *testing.T) {
 func TestDaysAreThoseOfCron(t *testing.T) {
 	for text, want := range map[string]string{ // June 1, 2025 is a Sunday
 		"0 0 * * sat-sun/2": "7 14 21",
+		"0 0 * * fri-mon/2": "6 8 13",
 		"0 0 * * 2-0/2":     "3 5 7 10",
 		"0 0 * * fri-sun":   "6 7 8 13",
 		"0 0 1,* * mon":     "2 3 4",

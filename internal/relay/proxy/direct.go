@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// This file writes an answer that begins during an upload with "Expect: 100-continue". Since Go 1.27, net/http sends
+// This file writes an answer that begins during an upload with "Expect: 100-continue". net/http sends
 // the headers of such an answer only between two reads of the body. A read cannot be interrupted without breaking the
 // upload, so a client that waits for the answer before it sends more would wait for ever.
 

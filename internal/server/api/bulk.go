@@ -103,7 +103,7 @@ func (c *bulkConn) Write(p []byte) (int, error) {
 	return c.ResponseWriter.Write(p)
 }
 
-// FlushError is for http.ResponseController. During an upload it leaves the flush to endReading, because since Go 1.27
+// FlushError is for http.ResponseController. During an upload it leaves the flush to endReading, because
 // net/http sends no headers while a read waits for a client with "Expect: 100-continue".
 func (c *bulkConn) FlushError() error {
 	c.mu.Lock()

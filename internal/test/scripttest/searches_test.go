@@ -10,7 +10,7 @@ all_groups() { group other true; search model ./model run_search; }
 run_and_summarize all_groups
 `
 
-const createModule = `mkdir -p scripts model/corpus rules other && printf 'module example.com/m\ngo 1.26\n' >go.mod &&
+const createModule = `mkdir -p scripts model/corpus rules other && printf 'module example.com/m\ngo 1.27\n' >go.mod &&
 	for name in model rules other; do echo "package $name" >$name/$name.go; done &&
 	echo 'package model; import (_ "example.com/m/rules"; _ "strings")' >model/model_test.go`
 
