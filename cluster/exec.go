@@ -37,7 +37,7 @@ func orderOnNode(v fsm.View, worker, nodeID string) (tree.Order, error) {
 	}
 	status, _ := t.Child(worker)
 	program := *t.Program(worker)
-	order := tree.Order{Ref: tree.Ref{Path: worker, Epoch: status.Epoch}, Program: &program}
+	order := tree.Order{Path: worker, Epoch: status.Epoch, Program: &program}
 	spec := t.Spec()
 	order.SharedUses = volumeuse.ListShared(&spec, &program)
 	if t.Kin(worker) != "" {

@@ -206,7 +206,7 @@ func TestTheLeavingNodeCrashes(t *testing.T) {
 func (l *lab) addMember(id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.all = append(l.all, gossip.Member{Meta: gossip.Meta{NodeID: id, Name: id, ClusterAddr: l.addr(id)}, State: gossip.Alive})
+	l.all = append(l.all, gossip.Member{NodeID: id, Name: id, ClusterAddr: l.addr(id), State: gossip.Alive})
 }
 
 // TestASilentNodeGetsNoVote: the machine of the second node has vanished, and its session has not

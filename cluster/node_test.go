@@ -71,7 +71,7 @@ func inLab(t *testing.T, f func(l *lab)) {
 		}
 		for _, id := range []string{"n1", "n2", "n3"} {
 			l.all = append(l.all, gossip.Member{
-				Meta: gossip.Meta{NodeID: id, Name: id, ClusterAddr: l.addr(id)}, State: gossip.Alive,
+				NodeID: id, Name: id, ClusterAddr: l.addr(id), State: gossip.Alive,
 			})
 		}
 		defer func() {
@@ -456,7 +456,7 @@ func TestNewSaysWhatIsMissing(t *testing.T) {
 func TestOutbox(t *testing.T) {
 	s := newSession(nil, nil, link.Hello{})
 	order := func(path string, epoch tree.Epoch) tree.Order {
-		return tree.Order{Ref: tree.Ref{Path: path, Epoch: epoch}, Action: tree.Run, NotBefore: 5 * time.Second}
+		return tree.Order{Path: path, Epoch: epoch, Action: tree.Run, NotBefore: 5 * time.Second}
 	}
 	s.updateOutbox(func(o *outbox) {
 		o.addOrder(order("a", 1))

@@ -54,7 +54,7 @@ func TestSessionSaysOnlyWhatIsNew(t *testing.T) {
 		n := l.leader()
 		open := func(held ...uint64) link.Down {
 			s := l.dial("n2", "n1")
-			hello := &link.Hello{Node: l.self("n2"), Level: fsm.MaxLevel, Held: held, Lives: []link.Life{{Ref: tree.Ref{Path: "marked/run"}}}}
+			hello := &link.Hello{Node: l.self("n2"), Level: fsm.MaxLevel, Held: held, Lives: []link.Life{{Path: "marked/run"}}}
 			if err := s.Write(link.Up{Hello: hello}); err != nil {
 				l.t.Fatal(err)
 			}

@@ -73,7 +73,7 @@ func TestStartsRemember(t *testing.T) {
 // copy first, whose number is higher. Then the true node connects, which may lead.
 func TestACopyDoesNotShutOutTheNode(t *testing.T) {
 	s := newStartTracker(fsm.New(), &lab{all: []gossip.Member{
-		{Meta: gossip.Meta{NodeID: "n4", BootID: "copy", BootSeq: 3}}, {Meta: gossip.Meta{NodeID: "n4", BootID: "true", BootSeq: 2}},
+		{NodeID: "n4", BootID: "copy", BootSeq: 3}, {NodeID: "n4", BootID: "true", BootSeq: 2},
 	}})
 	for _, now := range []mux.Start{{Seq: 3, Boot: bootNumber("copy")}, {Seq: 2, Boot: bootNumber("true")}} {
 		if err := s.Check("n4", now); err != nil {

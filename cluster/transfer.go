@@ -82,7 +82,7 @@ func (n *Node) transferLeadership(ctx context.Context, to raft.ServerID) error {
 	ctx, refuse := context.WithCancelCause(ctx)
 	defer refuse(nil)
 	n.wg.Go(func() {
-		req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+		req := raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}
 		if err := n.transport.TimeoutNow(successor.ID, successor.Address, &req, new(raft.TimeoutNowResponse)); err != nil {
 			refuse(err)
 		}

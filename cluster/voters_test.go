@@ -90,7 +90,7 @@ func TestAVoterRemovedWhileAwayLearnsOfIt(t *testing.T) {
 	for _, stopped := range []bool{false, true} {
 		t.Run(fmt.Sprint("stopped ", stopped), func(t *testing.T) {
 			inLab(t, func(l *lab) {
-				l.all = append(l.all, gossip.Member{Meta: gossip.Meta{NodeID: "n4", Name: "n4", ClusterAddr: l.addr("n4")}, State: gossip.Alive})
+				l.all = append(l.all, gossip.Member{NodeID: "n4", Name: "n4", ClusterAddr: l.addr("n4"), State: gossip.Alive})
 				nodes := []*Node{l.leader(), l.node("n2"), l.node("n3")}
 				for _, n := range nodes {
 					l.join(n)

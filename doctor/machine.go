@@ -115,7 +115,7 @@ func (m Machine) checkCgroup() Finding {
 // isDisabledAtBoot reports whether the kernel's command line turns a controller off. A Raspberry Pi does that for memory
 // in its device tree, and its kernel has cgroup_enable to undo it.
 func (m Machine) isDisabledAtBoot(controller string) (isDisabled bool) {
-	for _, parameter := range strings.Fields(m.readFile("/proc/cmdline")) {
+	for parameter := range strings.FieldsSeq(m.readFile("/proc/cmdline")) {
 		key, list, _ := strings.Cut(parameter, "=")
 		if (key == "cgroup_disable" || key == "cgroup_enable") && slices.Contains(strings.Split(list, ","), controller) {
 			isDisabled = key == "cgroup_disable"

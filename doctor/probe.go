@@ -140,8 +140,7 @@ func (p Prober) pingUDP(ctx context.Context, addr string, size int) error {
 }
 
 func describeProbeError(err error) string {
-	var no syscall.Errno
-	if errors.As(err, &no) {
+	if no, ok := errors.AsType[syscall.Errno](err); ok {
 		return no.Error()
 	}
 	return resultNoAnswer

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -278,7 +277,7 @@ func TestRoomForNodes(t *testing.T) {
 	h := exclusive(t)
 	for i := len(h.m.s.nodes); i < MaxNodes; i++ {
 		id := fmt.Sprint("x", i)
-		h.m.s.putNode(&Node{Node: link.Node{ID: id, Name: id, BootSeq: 1}, State: NodeAlive})
+		h.m.s.putNode(&Node{ID: id, Name: id, BootSeq: 1, State: NodeAlive})
 	}
 	h.must(leased(left("n1")))
 	h.refused(tree.ErrRefused, nodeUp("fresh", 1))

@@ -83,8 +83,7 @@ func describe(b *strings.Builder, t reflect.Type, seen map[reflect.Type]bool) {
 			break
 		}
 		seen[t] = true
-		for i := range t.NumField() {
-			f := t.Field(i)
+		for f := range t.Fields() {
 			if f.Tag.Get("cbor") == "-" && f.Type.Size() == 0 { // nothing of it is stored
 				continue
 			}

@@ -134,13 +134,13 @@ func zeroKinds() (kinds []string) {
 	for typ := TypeInit; typ <= TypePauseNode; typ++ {
 		kinds = append(kinds, fmt.Sprint("type ", typ))
 	}
-	for _, v := range strings.Fields("start place up restart move escalate shutdown finish fail stop stopped remove wait update pause resume reset stay scale") {
+	for v := range strings.FieldsSeq("start place up restart move escalate shutdown finish fail stop stopped remove wait update pause resume reset stay scale") {
 		kinds = append(kinds, "verdict "+v)
 	}
-	for _, c := range strings.Fields("initial crash exit group escalation failover drain operator update revert nodes retry confirmed ordered placement autonomy shutdown resume fatal word dependency") {
+	for c := range strings.FieldsSeq("initial crash exit group escalation failover drain operator update revert nodes retry confirmed ordered placement autonomy shutdown resume fatal word dependency") {
 		kinds = append(kinds, "cause "+c)
 	}
-	for _, c := range strings.Fields("stale unknown refused unknown_node unknown_tree left changed") {
+	for c := range strings.FieldsSeq("stale unknown refused unknown_node unknown_tree left changed") {
 		kinds = append(kinds, "code "+c)
 	}
 	for in := range zeroInputs {

@@ -18,7 +18,7 @@ type snapshotLoader struct {
 }
 
 func loadSnapshot(r io.Reader) (state, error) {
-	l := snapshotLoader{streamDecoder: streamDecoder{r: r}, otherFields: make(map[uint64]cbor.RawMessage)}
+	l := snapshotLoader{r: r, otherFields: make(map[uint64]cbor.RawMessage)}
 	if err := l.readAllFields(); err != nil {
 		if schema := 0; decMode.Unmarshal(l.otherFields[keySchema], &schema) == nil && schema > Schema+MaxLevel {
 			return state{}, unknownSchemaError(schema) // a newer schema has fields that this build cannot decode

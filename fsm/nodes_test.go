@@ -208,7 +208,7 @@ func TestLimitOfNodes(t *testing.T) {
 	h := newHarness(t, "n1", "n2")
 	for i := len(h.m.s.nodes); i < MaxNodes; i++ {
 		id := fmt.Sprint("x", i)
-		h.m.s.putNode(&Node{Node: link.Node{ID: id, Name: id, BootSeq: 1}, State: NodeAlive})
+		h.m.s.putNode(&Node{ID: id, Name: id, BootSeq: 1, State: NodeAlive})
 	}
 	err := h.refused(tree.ErrRefused, nodeUp("n3", 1))
 	if !strings.Contains(err.Error(), "limit") {

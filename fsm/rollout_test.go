@@ -52,15 +52,13 @@ func TestRollout(t *testing.T) {
 	if h.rollout() != tree.RolloutUpdating {
 		t.Fatalf("the rollout is %q", h.rollout())
 	}
-	h.must(Command{Type: TypeApplyTree, Tree: ptr(rolling("v2")), If: Tag(rolling("v2")), By: "ann"})
+	h.must(Command{Type: TypeApplyTree, Tree: new(rolling("v2")), If: Tag(rolling("v2")), By: "ann"})
 	h.must(event(h.ref("shop/b"), tree.EventExited)) // it fails
-	h.refused(ErrChanged, Command{Type: TypeApplyTree, Tree: ptr(rolling("v3")), If: Tag(rolling("v2")), By: "ann"})
-	h.must(Command{Type: TypeApplyTree, Tree: ptr(rolling("v1")), If: Tag(rolling("v1")), By: "ann"})
+	h.refused(ErrChanged, Command{Type: TypeApplyTree, Tree: new(rolling("v3")), If: Tag(rolling("v2")), By: "ann"})
+	h.must(Command{Type: TypeApplyTree, Tree: new(rolling("v1")), If: Tag(rolling("v1")), By: "ann"})
 	if a, b := h.snapshot(), snapshotOf(t, other.m); !bytes.Equal(a, b) {
 		t.Error("the machine that was restored in the midst differs")
 	}
 	h.must(deleteTree("shop"))
 	h.refused(tree.ErrRefused, verb("rollout-revert", "shop", ""))
 }
-
-func ptr[T any](v T) *T { return &v }

@@ -79,7 +79,7 @@ func (s *state) mayAssign(path string, n *Node) bool {
 	if len(s.volumesByPath[path]) == 0 {
 		return n.Eligible()
 	}
-	r := tree.Request{Ref: tree.Ref{Path: path}}
+	r := tree.Request{Path: path}
 	switch waitsFor := (View{s: s}).TieToVolumes(&r); {
 	case waitsFor != "":
 		return false

@@ -67,8 +67,7 @@ func dispatchCommand(ctx context.Context, args []string) int {
 		return exitValid
 	case err != nil:
 		fmt.Fprintln(os.Stderr, "jepsen-lite:", err)
-		var unable *lab.Unable
-		if errors.As(err, &unable) {
+		if _, ok := errors.AsType[*lab.Unable](err); ok {
 			fmt.Fprintln(os.Stderr, "nothing was tested")
 		}
 		return exitUntested

@@ -121,7 +121,7 @@ func (o *options) resolveAndValidate(work, nemeses string) error {
 	if nemeses == "" {
 		return errors.New(`say with --nemesis which faults to do; "none" does none`)
 	}
-	for _, name := range strings.Split(nemeses, ",") {
+	for name := range strings.SplitSeq(nemeses, ",") {
 		s, err := parseNemesisChoice(strings.TrimSpace(name))
 		if err != nil {
 			return err

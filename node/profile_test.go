@@ -16,7 +16,7 @@ import (
 func prepareTwoNodes(t *testing.T) (first, second Embed) {
 	need.NotShort(t)
 	block := loopback.Reserve(t)
-	first = Embed{Dir: t.TempDir(), Options: Options{Name: "n1", Bind: block.IP(1), Profile: "fast"}}
+	first = Embed{Dir: t.TempDir(), Name: "n1", Bind: block.IP(1), Profile: "fast"}
 	if _, err := assembly.Init(first.Dir, assembly.Options(first.Options)); err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func prepareTwoNodes(t *testing.T) (first, second Embed) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return first, Embed{Dir: t.TempDir(), Options: Options{Name: "n2", Bind: block.IP(2)}, Join: first.Bind, Token: token}
+	return first, Embed{Dir: t.TempDir(), Name: "n2", Bind: block.IP(2), Join: first.Bind, Token: token}
 }
 
 func mustStart(t *testing.T, e Embed) *Node {

@@ -182,7 +182,7 @@ func freshNodes(n int) []Node {
 }
 
 func worker(path string) tree.Request {
-	return tree.Request{Ref: tree.Ref{Path: path}}
+	return tree.Request{Path: path}
 }
 
 // TestLimitOfChildren: a node takes so many and not one more, within one call too.

@@ -16,8 +16,8 @@ func TestPortsAndStaying(t *testing.T) {
 		Where: map[string]string{"t/old": "a"}, Listens: map[string][]string{"t/old": {"3000/tcp"}},
 	}
 	got := PlaceAll([]tree.Request{
-		{Ref: tree.Ref{Path: "t/second"}, Listens: []string{"3000/tcp"}},
-		{Ref: tree.Ref{Path: "t/third"}, Listens: []string{"3000/tcp"}},
+		{Path: "t/second", Listens: []string{"3000/tcp"}},
+		{Path: "t/third", Listens: []string{"3000/tcp"}},
 		{Uses: []string{"t/db:sql"}, Last: "a"},
 		{Stays: true, Last: "d"},
 		{Stays: true, Last: "d", Only: "c"},

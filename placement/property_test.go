@@ -330,7 +330,7 @@ func drawRequest(t *rapid.T, i int) tree.Request {
 		path = fmt.Sprintf("%s/r%d", path, i)
 	}
 	req := tree.Request{
-		Ref: tree.Ref{Path: path},
+		Path: path,
 		Placement: tree.Placement{
 			Needs: drawnTag.Draw(t, "needs"), CPU: drawnSize.Draw(t, "ask cpu"), Memory: drawnSize.Draw(t, "ask memory"),
 			ApartFrom: rapid.SliceOfN(drawnPath, 0, 2).Draw(t, "apart"),

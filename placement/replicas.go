@@ -51,8 +51,8 @@ func (in *Input) copyInstanceCounts(child string, index map[string]int, byNode m
 
 // addInstance counts the instance at path on a node.
 func (c replicaCount) addInstance(path string, node int) {
-	if at := strings.LastIndexByte(path, '/'); at >= 0 && c[path[:at]] != nil {
-		c[path[:at]][node]++
+	if parent, _, found := strings.CutLast(path, "/"); found && c[parent] != nil {
+		c[parent][node]++
 	}
 }
 

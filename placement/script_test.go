@@ -53,7 +53,7 @@ func (c *cluster) run(t *testing.T, td *datadriven.TestData) string {
 		case "nodes":
 			c.setNode(name, args)
 		case "placed":
-			c.placed(tree.Request{Ref: tree.Ref{Path: name},
+			c.placed(tree.Request{Path: name,
 				Placement: tree.Placement{ApartFrom: args.list("apart")}}, args.one("on"))
 		case "place":
 			reqs = append(reqs, request(name, args))
@@ -114,7 +114,7 @@ func (c *cluster) setNode(id string, a args) {
 
 func request(path string, a args) tree.Request {
 	req := tree.Request{
-		Ref: tree.Ref{Path: path},
+		Path: path,
 		Placement: tree.Placement{
 			Needs: a.pairs("needs"), CPU: a.number("cpu"), Memory: a.number("memory") << 20,
 			ApartFrom: a.list("apart"), Nodes: a.list("nodes"), Mode: tree.Spread(a.one("mode")),

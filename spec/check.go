@@ -171,7 +171,7 @@ func (c *checker) resolvePath(parent, name string) (path, fault string) {
 		}
 	}
 	first, rest, more := strings.Cut(name, "/")
-	for _, part := range strings.Split(name, "/") {
+	for part := range strings.SplitSeq(name, "/") {
 		if !tree.ValidID(part) {
 			return "", fmt.Sprintf("%q is not the path of a child", textutil.Shorten(name, maxQuoted))
 		}

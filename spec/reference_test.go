@@ -25,9 +25,9 @@ children:
 
 // TestReference: docs/reference/tree-file.md lists every key.
 func TestReference(t *testing.T) {
-	p := keyPage{describedIn: make(map[string]string), listed: make(map[keyPlace]bool)}
-	p.Page = reference.New("Tree file", "This page lists every key of a tree file, the file that you pass to `selfware-node apply`. "+
-		"`selfware-node schema` prints the same information as a JSON Schema for editors.")
+	p := keyPage{describedIn: make(map[string]string), listed: make(map[keyPlace]bool),
+		Page: reference.New("Tree file", "This page lists every key of a tree file, the file that you pass to `selfware-node apply`. "+
+			"`selfware-node schema` prints the same information as a JSON Schema for editors.")}
 	p.Add("```yaml\n" + exampleFile + "```")
 	if _, err := Parse("example.yaml", []byte(exampleFile)); err != nil {
 		t.Error(err)

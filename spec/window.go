@@ -33,7 +33,7 @@ func formatSeconds(d time.Duration) string { return formatSecondsNumber(d) + "s"
 // lists each back-off until the maximum is reached, and then how often the maximum repeats.
 func sumBackoffs(b tree.Backoff, restarts int) (total time.Duration, sum string) {
 	var terms []string
-	for i := 0; i < restarts; i++ {
+	for i := range restarts {
 		wait, n := b.Duration(i), 1
 		if b.Kind != tree.Exponential || wait == b.Max {
 			n = restarts - i // all that follow are the same

@@ -254,7 +254,7 @@ func TestRestartMentionsOnlySiblingsThatAreLeft(t *testing.T) {
 			t.Fatal(err)
 		}
 		local := newLocalTree(s)
-		if _, err := local.Step(&core.LocalDrop{Stop: tree.Stop{Path: "shop/dropped"}}, tree.Stamp{Index: 1}); err != nil {
+		if _, err := local.Step(&core.LocalDrop{Path: "shop/dropped"}, tree.Stamp{Index: 1}); err != nil {
 			t.Fatal(err)
 		}
 		if got := describeRestartGroup(local.Lookup("shop/a")); got != c.want {

@@ -76,7 +76,7 @@ func (l *eventLoop) beginRemoval(n *core.Child, by string) *removal {
 		}
 	}
 	l.origin = inputOrigin{why: "asked by " + by}
-	l.mustStep(core.LocalRetire{Stop: Stop{Path: n.Path(), By: by}})
+	l.mustStep(core.LocalRetire{Path: n.Path(), By: by})
 	r := &removal{node: n, by: by, index: l.index}
 	if l.removals.byNode == nil {
 		l.removals.byNode = make(map[*core.Child]*removal)
@@ -135,7 +135,7 @@ func (l *eventLoop) dropChild(n *core.Child, by string) {
 	l.edits.mu.Lock()
 	defer l.edits.mu.Unlock()
 	n.Walk(func(x *core.Child) { l.children[x.Slot()] = nil })
-	l.edits.drop = core.LocalDrop{Stop: Stop{Path: n.Path(), By: by}}
+	l.edits.drop = core.LocalDrop{Path: n.Path(), By: by}
 	l.mustStep(&l.edits.drop)
 	if !n.IsWorker() {
 		l.log.removeListeners(n.Path())

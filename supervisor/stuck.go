@@ -62,7 +62,7 @@ func (l *eventLoop) childHistory(path string) []Decision {
 	if n := l.tree.Lookup(path); n != nil {
 		if why := describeWaitForStuck(n, l.stuckChildren()); why != "" {
 			ds = append(ds, Decision{
-				Stamp: Stamp{Index: l.index, Time: l.messageTime}, Path: path, Verdict: VerdictWait, Epoch: n.Epoch(), Node: core.LocalNode,
+				Index: l.index, Time: l.messageTime, Path: path, Verdict: VerdictWait, Epoch: n.Epoch(), Node: core.LocalNode,
 				Before: n.Budget(), After: n.Budget(), Sentence: why,
 			})
 		}

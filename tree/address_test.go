@@ -74,7 +74,7 @@ func TestAddressServes(t *testing.T) {
 }
 
 func TestFindAddress(t *testing.T) {
-	all := []Address{{Path: "shop/web", Port: Port{Name: "http"}}, {Path: "shop/db", Port: Port{Name: "sql"}}, {Path: "shop/db", Port: Port{Name: "admin"}}}
+	all := []Address{{Path: "shop/web", Name: "http"}, {Path: "shop/db", Name: "sql"}, {Path: "shop/db", Name: "admin"}}
 	for use, want := range map[string]*Address{
 		"shop/db": &all[1], "shop/db:sql": &all[1], "shop/db:admin": &all[2], "shop/db:http": nil, "shop/db:": nil, "shop": nil,
 	} {
@@ -115,7 +115,7 @@ func TestClaim(t *testing.T) {
 			}
 		}
 	}
-	if number, _ := (Numbers{}).Claim(&Address{Port: Port{At: 80, Publish: 80}}); number != 0 {
+	if number, _ := (Numbers{}).Claim(&Address{At: 80, Publish: 80}); number != 0 {
 		t.Error("a port cannot be published under its own number")
 	}
 }

@@ -51,10 +51,10 @@ func TestRoutesOfASpec(t *testing.T) {
 	}})
 	const address, first = "shop/inner/web:http", "https://a.test/shop"
 	want := []site.Route{
-		{URL: site.URL{Secure: true, Host: "a.test", Path: "/shop"}, Address: address},
-		{URL: site.URL{Host: "b.test"}, Address: address},
-		{URL: site.URL{Secure: true, Host: "c.test"}, Address: address, RedirectTo: first},
-		{URL: site.URL{Secure: true, Host: "d.test"}, Address: address, RedirectTo: first},
+		{Secure: true, Host: "a.test", Path: "/shop", Address: address},
+		{Host: "b.test", Address: address},
+		{Secure: true, Host: "c.test", Address: address, RedirectTo: first},
+		{Secure: true, Host: "d.test", Address: address, RedirectTo: first},
 	}
 	if got := s.Routes(); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

@@ -306,7 +306,7 @@ func (r *simulation) addStayingSteps(v fsm.View, node string) {
 	for _, l := range decide.Leavers(v, node) {
 		if l.Stays {
 			r.staysWithVolumes = r.staysWithVolumes || usesVolumes(v, l.Path)
-			r.steps = append(r.steps, step{Step: Step{Round: r.round, Does: stays, Path: l.Path, Node: node, Why: l.Nowhere}})
+			r.steps = append(r.steps, step{Round: r.round, Does: stays, Path: l.Path, Node: node, Why: l.Nowhere})
 		}
 	}
 }

@@ -25,7 +25,7 @@ func (r *simulation) simulateStores(v fsm.View) (cmds []fsm.Command) {
 				if volume, _ := v.Volume(name); volume.Mirror.HasImage() {
 					continue // its standby has the data by now
 				}
-				r.steps = append(r.steps, step{Step: Step{Round: r.round, Does: copies, Path: name, Node: t.To, Why: "a volume, from " + t.From}})
+				r.steps = append(r.steps, step{Round: r.round, Does: copies, Path: name, Node: t.To, Why: "a volume, from " + t.From})
 			}
 		case t.Phase != fsm.TransferFinal:
 			continue
@@ -44,7 +44,7 @@ func (r *simulation) addKeptVolumeSteps(v fsm.View, node string) {
 		}
 		explained++
 		if why := decide.WhyVolumeStays(v, volume.Name); why != "" {
-			r.steps = append(r.steps, step{Step: Step{Round: r.round, Does: keeps, Path: volume.Name, Node: node, Why: why}})
+			r.steps = append(r.steps, step{Round: r.round, Does: keeps, Path: volume.Name, Node: node, Why: why})
 		}
 	}
 }
@@ -54,7 +54,7 @@ func (r *simulation) addFailedMoveSteps(v fsm.View) {
 	for _, t := range r.moves {
 		for _, name := range t.Volumes {
 			if volume, _ := v.Volume(name); volume.Failure != nil {
-				r.steps = append(r.steps, step{Step: Step{Round: r.round, Does: keeps, Path: name, Node: volume.Home, Why: volume.Failure.Why}})
+				r.steps = append(r.steps, step{Round: r.round, Does: keeps, Path: name, Node: volume.Home, Why: volume.Failure.Why})
 			}
 		}
 	}

@@ -107,7 +107,7 @@ func (s *survey) addFinding(kind Kind, subject string, severity Severity, since 
 	key := findingKey{kind, subject}
 	f := s.byKey[key]
 	if f == nil {
-		f = &finding{Problem: Problem{ID: string(kind) + ":" + s.names.Of(subject), Kind: kind, Severity: severity}, since: since}
+		f = &finding{ID: string(kind) + ":" + s.names.Of(subject), Kind: kind, Severity: severity, since: since}
 		s.byKey[key], s.findings = f, append(s.findings, f)
 		describe(f)
 		s.found[f.Severity.rank()]++

@@ -235,8 +235,7 @@ func (c *Client) describeProxy(r *http.Request) string {
 
 // unwrapURL removes the method and URL that net/http puts in front of an error.
 func unwrapURL(err error) error {
-	var ue *url.Error
-	if errors.As(err, &ue) {
+	if ue, ok := errors.AsType[*url.Error](err); ok {
 		return ue.Err
 	}
 	return err
@@ -298,8 +297,7 @@ const checkFirstAdvice = "; " + textutil.CheckFirstAdvice
 // Uncertain is true if a change may have been carried out although it returned this error. To
 // repeat a change without doing it twice, use the same key for both attempts: see Once.
 func Uncertain(err error) bool {
-	var p *apitype.Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*apitype.Problem](err); ok {
 		return p.Code == apitype.CodeUncertain || p.Code == apitype.CodeInternal
 	}
 	var d uncertainError

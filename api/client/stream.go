@@ -77,8 +77,7 @@ func isPermanent(err error) bool {
 }
 
 func unwrapPermanent(err error) error {
-	var end permanentError
-	if errors.As(err, &end) {
+	if end, ok := errors.AsType[permanentError](err); ok {
 		return end.error
 	}
 	return err

@@ -55,8 +55,8 @@ func (t *Transport) handleHeartbeat(rpc raft.RPC) {
 	}
 	if req, ok := rpc.Command.(*raft.AppendEntriesRequest); ok && t.followsSender(req) {
 		rpc.Respond(&raft.AppendEntriesResponse{
-			RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
-			Term:      req.Term, LastLog: t.raft.Load().LastIndex(), Success: true,
+			ProtocolVersion: raft.ProtocolVersionMax,
+			Term:            req.Term, LastLog: t.raft.Load().LastIndex(), Success: true,
 		}, nil)
 		return
 	}

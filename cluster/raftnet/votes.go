@@ -44,7 +44,7 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, req
 // StartElection makes this server a candidate at once, as a leader does that hands over to it. The other voters then
 // vote although they still have a leader. It returns false if ctx ends before raft's loop has read the request.
 func (t *Transport) StartElection(ctx context.Context) bool {
-	request := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	request := &raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}
 	select {
 	case t.requests <- raft.RPC{Command: request, RespChan: make(chan raft.RPCResponse, 1)}:
 		return true

@@ -69,7 +69,7 @@ func TestStartsAreDoneSomeAtATime(t *testing.T) {
 	d := &link.Down{Full: true}
 	for i := range 100 {
 		ref := tree.Ref{Path: fmt.Sprintf("t/%03d", i), Epoch: 1}
-		d.Orders = append(d.Orders, link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{Argv: []string{"x"}}}})
+		d.Orders = append(d.Orders, link.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{Argv: []string{"x"}}})
 	}
 	a.applyOrders(d, logPosition{1, 1})
 	for i := 1; len(n.started) < 100; i++ {

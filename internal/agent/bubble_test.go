@@ -268,10 +268,9 @@ func ref(path string, epoch uint64) tree.Ref {
 }
 
 func run(path string, epoch uint64) link.Order {
-	return link.Order{Order: tree.Order{
+	return link.Order{
 		Ref: ref(path, epoch), Action: tree.Run, StartReason: "initial",
-		Program: &tree.Program{Argv: []string{"./" + path}},
-	}}
+		Program: &tree.Program{Argv: []string{"./" + path}}}
 }
 
 func delayed(path string, epoch uint64, d time.Duration) link.Order {
@@ -281,7 +280,7 @@ func delayed(path string, epoch uint64, d time.Duration) link.Order {
 }
 
 func halt(path string, epoch uint64) link.Order {
-	return link.Order{Order: tree.Order{Ref: ref(path, epoch), Action: tree.Halt}}
+	return link.Order{Ref: ref(path, epoch), Action: tree.Halt}
 }
 
 // is fails unless e is of this type and life.

@@ -29,12 +29,12 @@ func Key(ref tree.Ref) string {
 
 // ParseKey is the reverse of Key. ok is false if key does not have that form.
 func ParseKey(key string) (ref tree.Ref, ok bool) {
-	at := strings.LastIndexByte(key, '@')
-	if at < 1 {
+	path, number, found := strings.CutLast(key, "@")
+	if !found || path == "" {
 		return ref, false
 	}
-	epoch, err := strconv.ParseUint(key[at+1:], 10, 64)
-	return tree.Ref{Path: key[:at], Epoch: tree.Epoch(epoch)}, err == nil
+	epoch, err := strconv.ParseUint(number, 10, 64)
+	return tree.Ref{Path: path, Epoch: tree.Epoch(epoch)}, err == nil
 }
 
 // exitEventOf turns the end of a process into an event for the leader.

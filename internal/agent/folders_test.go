@@ -48,7 +48,7 @@ func TestProcessGetsItsFolders(t *testing.T) {
 			Argv: []string{"./api", "$(FILES)/conf", "$(VOLUME_MY_DATA)"}, Dir: tt.dir, ExpandEnv: tt.expandEnv, Writes: &tree.Only{List: []string{"/tmp"}},
 			Files: []tree.Files{{Digest: "d"}}, Volumes: []tree.Volume{{Name: "my-data", Generation: 3, Opened: 4}},
 		}
-		order := tree.Order{Ref: tree.Ref{Path: "shop/api/2", Epoch: 7}, Action: tree.Run, Instance: "2", Program: &program}
+		order := tree.Order{Path: "shop/api/2", Epoch: 7, Action: tree.Run, Instance: "2", Program: &program}
 		a.applyOrders(&link.Down{Full: true, Orders: []link.Order{{Order: order}}}, logPosition{1, 1})
 		a.reconcile()
 		const data = "/volumes/shop/my-data/2"
@@ -124,7 +124,7 @@ func TestStartOnSharedVolumeWaitsForRunWithoutOrder(t *testing.T) {
 	program := &tree.Program{Argv: []string{"db"}, Volumes: []tree.Volume{{Name: "data", Shared: true}}}
 	old, renamed := tree.Ref{Path: "shop/db", Epoch: 7}, tree.Ref{Path: "shop/sql", Epoch: 8}
 	for _, ref := range []tree.Ref{old, renamed} {
-		order := link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: program}}
+		order := link.Order{Ref: ref, Action: tree.Run, Program: program}
 		a.applyOrders(&link.Down{Full: true, Orders: []link.Order{order}}, logPosition{1, 1})
 		a.reconcile()
 	}

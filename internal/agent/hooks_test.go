@@ -45,7 +45,7 @@ func TestHooksWithoutLeader(t *testing.T) {
 	a.onLeaseGranted(now)
 	ref := tree.Ref{Path: "shop/api", Epoch: 7}
 	for i, reloads := range []bool{false, true} {
-		a.table.putOrder(link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{Argv: []string{"x"}}, Exclusive: true, Reloads: reloads}}, time.Now())
+		a.table.putOrder(link.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{Argv: []string{"x"}}, Exclusive: true, Reloads: reloads}, time.Now())
 		a.reconcile()
 		a.onEvent(Event{Key: Key(ref), Kind: runner.Changed, Because: "conf changed"})
 		if table.reloads != i || !a.out.isAllSent() {

@@ -155,7 +155,7 @@ func (m *machine) order(t *rapid.T) {
 		epoch = tree.Epoch(rapid.IntRange(1, int(m.next)-1).Draw(t, "epoch"))
 	}
 	action := rapid.SampledFrom([]tree.Action{tree.Run, tree.Run, tree.Halt}).Draw(t, "action")
-	o := link.Order{Order: tree.Order{Ref: tree.Ref{Path: "p", Epoch: epoch}, Action: action}}
+	o := link.Order{Path: "p", Epoch: epoch, Action: action}
 	o.Exclusive = true
 	o.Delay = time.Duration(rapid.IntRange(0, 3).Draw(t, "delay")) * time.Second
 	if rapid.IntRange(0, 3).Draw(t, "full") == 0 {
@@ -292,7 +292,7 @@ func TestTableForgetsTheOldestPaths(t *testing.T) {
 		tab.retireIfEmpty(e)
 	}
 	busy := tab.getOrAddEntry("busy")
-	tab.putOrder(link.Order{Order: tree.Order{Ref: tree.Ref{Path: "busy", Epoch: 1}}}, epochZero)
+	tab.putOrder(link.Order{Path: "busy", Epoch: 1}, epochZero)
 	tab.retireIfEmpty(busy)
 	if n := len(tab.children); n != maxIdleEntries+1 {
 		t.Errorf("%d paths are kept", n)

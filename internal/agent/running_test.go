@@ -32,7 +32,7 @@ func TestOrdersReachWhatRuns(t *testing.T) {
 		a.freeUnneededResources()
 	}
 	order := func(action tree.Action, grace time.Duration) link.Order {
-		return link.Order{Order: tree.Order{Ref: tree.Ref{Path: "shop/db", Epoch: 7}, Action: action, Program: &tree.Program{Argv: []string{"db"}, Grace: grace}}}
+		return link.Order{Path: "shop/db", Epoch: 7, Action: action, Program: &tree.Program{Argv: []string{"db"}, Grace: grace}}
 	}
 	tell(order(tree.Run, time.Second))
 	for _, o := range []link.Order{order(tree.Run, time.Minute), order(tree.Halt, time.Hour)} {
@@ -63,7 +63,7 @@ func TestPauseReachesAProcessAtItsStartAndLater(t *testing.T) {
 	r := &pauseRecorder{notes: n}
 	a.cfg.Runner = r
 	for i, paused := range []bool{true, false, true} {
-		o := tree.Order{Ref: tree.Ref{Path: "shop/db", Epoch: 7}, Action: tree.Run, Program: &tree.Program{Argv: []string{"db"}}, Paused: paused}
+		o := tree.Order{Path: "shop/db", Epoch: 7, Action: tree.Run, Program: &tree.Program{Argv: []string{"db"}}, Paused: paused}
 		a.applyOrders(&link.Down{Full: true, Orders: []link.Order{{Order: o}}}, logPosition{1, uint64(i + 1)})
 		if a.reconcile(); r.isPaused != paused {
 			t.Errorf("order %d: paused is %v", i, r.isPaused)

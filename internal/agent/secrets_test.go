@@ -32,9 +32,9 @@ func TestSecretsComeWithTheOrder(t *testing.T) {
 	c := &confidant{notes: n}
 	a.cfg.Runner, a.opt = c, findOptional(c, nil)
 	ref := tree.Ref{Path: "shop/api", Epoch: 7}
-	order := link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{
+	order := link.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{
 		Argv: []string{"x"}, Secrets: map[string]string{"db": "shop/db"}, SecretEnv: map[string]string{"KEY": "shop/key", "SELFWARE_NODE": "shop/db"}, OnSecret: "SIGHUP",
-	}, Local: &tree.LocalBudget{Left: 1, Share: 1, Period: 1}}}
+	}, Local: &tree.LocalBudget{Left: 1, Share: 1, Period: 1}}
 	index := uint64(0)
 	tell := func(full bool, secrets ...string) {
 		index++

@@ -42,7 +42,7 @@ func newTable() *table { return &table{children: make(map[string]*entry)} }
 func (t *table) getOrAddEntry(path string) *entry {
 	e := t.children[path]
 	if e == nil {
-		e = &entry{child: child{path: path}}
+		e = &entry{path: path}
 		t.children[path] = e
 	}
 	return e

@@ -244,7 +244,7 @@ func (a *argParser) checkArgCount() error {
 	}
 	least, most := 0, 0
 	var missing string
-	for _, w := range strings.Fields(strings.Replace(c.ArgsUsage, " -- ", " ", 1)) {
+	for w := range strings.FieldsSeq(strings.Replace(c.ArgsUsage, " -- ", " ", 1)) {
 		if strings.HasSuffix(strings.TrimSuffix(w, "]"), "...") {
 			most = 1 << 20
 		}

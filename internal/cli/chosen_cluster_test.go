@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/remote/logins"
@@ -18,7 +17,7 @@ func TestNamedLogins(t *testing.T) {
 	for _, name := range []string{"prod", "staging"} {
 		o, _ := openOffice(t)
 		o.hash.Store(hex.EncodeToString(access.Hash(name)))
-		login := logins.Login{ClusterName: name, Account: client.Account{Cluster: "id-" + name, Addresses: []string{o.address}, CA: o.ca, Credential: name}}
+		login := logins.Login{ClusterName: name, Cluster: "id-" + name, Addresses: []string{o.address}, CA: o.ca, Credential: name}
 		if err := login.Save(); err != nil {
 			t.Fatal(err)
 		}

@@ -65,7 +65,7 @@ func withoutNodes(in placement.Input, why string, matches func(id string) bool) 
 func placeData(v fsm.View, in placement.Input, volume, preferred string) placement.Result {
 	in = withoutNodes(in, "is a worker node that could not run the child", func(id string) bool { return v.Roster().Node(id).Worker })
 	in.ApartFrom = nil
-	return placement.Place(tree.Request{Ref: tree.Ref{Path: volume}, Last: preferred}, in)
+	return placement.Place(tree.Request{Path: volume, Last: preferred}, in)
 }
 
 // NodeForRestore returns the id of the node on which a backup should be restored into volumes, or else the reason why no node

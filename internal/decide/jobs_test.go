@@ -92,7 +92,7 @@ func (c *jobCluster) settle() {
 
 // play lets time pass ("2h"), sets the clock ("+2h", "-2h") and gives commands ("stop").
 func (c *jobCluster) play(story string) {
-	for _, word := range strings.Fields(story) {
+	for word := range strings.FieldsSeq(story) {
 		switch d, err := time.ParseDuration(word); {
 		case err != nil:
 			c.commit(fsm.Command{Type: fsm.TypeVerb, By: "ann", Verb: &fsm.Verb{Verb: word, Path: jobPath}})

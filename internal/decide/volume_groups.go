@@ -175,7 +175,7 @@ func checkNodeOfGroup(v fsm.View, path, node string) (elsewhere string, waits bo
 	if v.VolumeGroupOf(path) == nil {
 		return "", false
 	}
-	r := tree.Request{Ref: tree.Ref{Path: path}}
+	r := tree.Request{Path: path}
 	if v.TieToVolumes(&r) != "" {
 		return "", true
 	}

@@ -110,7 +110,7 @@ children:
 		c.reportCopied()
 		for _, stage := range test.stages {
 			c.expectOn("n1", stage)
-			for _, worker := range strings.Fields(stage) {
+			for worker := range strings.FieldsSeq(stage) {
 				if path, isStopping := strings.CutSuffix(worker, "!"); isStopping {
 					delete(c.slow, path)
 				}

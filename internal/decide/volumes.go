@@ -307,7 +307,7 @@ func chooseTargetsAmong(v fsm.View, in placement.Input, moves []fsm.Transfer) []
 // requestOnTarget returns what the users of a move's volumes need of the target. Unused volumes fit on any node that
 // runs processes.
 func requestOnTarget(v fsm.View, t fsm.Transfer) tree.Request {
-	r := tree.Request{Ref: tree.Ref{Path: t.Volumes[0]}}
+	r := tree.Request{Path: t.Volumes[0]}
 	users, g := v.VolumeUsers(t.Volumes...), v.VolumeGroup(t.Volumes[0])
 	if g != nil {
 		users = g.Users

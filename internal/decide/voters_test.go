@@ -121,7 +121,7 @@ func TestVoters(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			var cands []Candidate
-			for _, text := range strings.Split(tt.cands, ",") {
+			for text := range strings.SplitSeq(tt.cands, ",") {
 				cands = append(cands, cand(text))
 			}
 			got := ""

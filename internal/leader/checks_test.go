@@ -136,7 +136,7 @@ func TestChangesOfVoters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t, 4)
 			f.applyTree(shop("a"))
-			for _, id := range strings.Fields(test.have) {
+			for id := range strings.FieldsSeq(test.have) {
 				f.have(id, "a")
 			}
 			if test.change != nil {

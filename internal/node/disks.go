@@ -102,7 +102,7 @@ func (n *Node) reportDisks() diskreport.NodeDisks {
 	r := diskreport.NodeDisks{Full: n.disks.FullDisks()}
 	for bundle, child := range n.listBundles() {
 		if used, size := bundle.MeasureMemoryLayer(); size > 0 {
-			r.MemoryLayers = append(r.MemoryLayers, diskreport.MemoryLayer{Path: child, Fill: diskreport.Fill{Used: used, Size: size}})
+			r.MemoryLayers = append(r.MemoryLayers, diskreport.MemoryLayer{Path: child, Used: used, Size: size})
 		}
 	}
 	slices.SortFunc(r.MemoryLayers, func(a, b diskreport.MemoryLayer) int { return cmp.Compare(a.Path, b.Path) })

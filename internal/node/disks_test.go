@@ -31,14 +31,14 @@ func TestDiskWithoutInodes(t *testing.T) {
 	if s := check.Check(t.Context()); s.Kind != health.KindUnhealthy || !strings.Contains(s.Reason, "inodes") {
 		t.Errorf("without a free inode: %+v", s)
 	}
-	if err := host.New(host.Config{Settings: host.Settings{Dir: dir}}).CheckImages(); err != nil {
+	if err := host.New(host.Config{Dir: dir}).CheckImages(); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestListDiskConsumers(t *testing.T) {
 	n := &Node{dir: filepath.Join(t.TempDir(), "n1")}
-	n.storeHost = host.New(host.Config{Settings: host.Settings{Dir: n.dir + ".store"}})
+	n.storeHost = host.New(host.Config{Dir: n.dir + ".store"})
 	want := map[string]diskreport.Consumer{
 		"/logs/shop/web/2":                   {Kind: diskreport.Logs, Name: "shop/web/2"},
 		"/raft":                              {Kind: diskreport.State},

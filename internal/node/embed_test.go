@@ -144,9 +144,9 @@ func (l *lab) door() string {
 func (l *lab) start(name string, funcs map[string]cluster.Func) *Node {
 	l.t.Helper()
 	e := program{
-		Dir:     filepath.Join(l.t.TempDir(), name),
-		Options: Options{Name: name, Profile: "fast", Bind: l.address()},
-		Join:    l.door(), Token: l.token, Functions: funcs,
+		Dir:  filepath.Join(l.t.TempDir(), name),
+		Name: name, Profile: "fast", Bind: l.address(),
+		Join: l.door(), Token: l.token, Functions: funcs,
 		Fatal: func(err error) {
 			l.mu.Lock()
 			defer l.mu.Unlock()

@@ -18,7 +18,7 @@ func TestIPv6(t *testing.T) {
 	first := t.TempDir()
 	for i, bind := range []string{"::1", "[::1]"} {
 		n, err := startProgram(context.Background(), program{
-			Dir: []string{first, t.TempDir()}[i], Options: Options{Name: "n" + strconv.Itoa(i+1), Profile: "fast", Bind: bind, Port: l.block.Port(4 * i)},
+			Dir: []string{first, t.TempDir()}[i], Name: "n" + strconv.Itoa(i+1), Profile: "fast", Bind: bind, Port: l.block.Port(4 * i),
 			Join: l.door(), Token: l.token, wrap: new(cable).wrap,
 		})
 		if err != nil {

@@ -10,7 +10,7 @@ import (
 )
 
 func member(id string, state gossip.State, host string) gossip.Member {
-	return gossip.Member{Meta: gossip.Meta{NodeID: id, ClusterAddr: host + ":7401"}, State: state, Addr: host + ":7400"}
+	return gossip.Member{NodeID: id, ClusterAddr: host + ":7401", State: state, Addr: host + ":7400"}
 }
 
 // TestPeersAreRemembered over a restart, with their newest address, also while they are down.

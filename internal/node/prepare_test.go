@@ -173,7 +173,7 @@ func TestInterruptedPreparation(t *testing.T) {
 func TestNameTaken(t *testing.T) {
 	l := newLab(t, nil)
 	dir := t.TempDir()
-	e := program{Dir: dir, Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
+	e := program{Dir: dir, Name: "n1", Profile: "fast", Bind: l.address(), Join: l.door(), Token: l.token}
 	n, err := startProgram(context.Background(), e)
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +203,7 @@ func TestNameTaken(t *testing.T) {
 // TestRemovedNodeStartedAgain: the program that holds it is told why it ends.
 func TestRemovedNodeStartedAgain(t *testing.T) {
 	l := newLab(t, nil)
-	e := program{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: l.door(), Token: l.token}
+	e := program{Dir: t.TempDir(), Name: "n2", Profile: "fast", Bind: l.address(), Join: l.door(), Token: l.token}
 	for _, told := range []bool{false, true} {
 		n, err := startProgram(context.Background(), e)
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 
 // newStoppedNode returns the settings with which a node that has run once starts again.
 func newStoppedNode(t *testing.T) program {
-	e := program{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: newLab(t, nil).address()}}
+	e := program{Dir: t.TempDir(), Name: "n2", Profile: "fast", Bind: newLab(t, nil).address()}
 	startAndClose(t, e)
 	return e
 }

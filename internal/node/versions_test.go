@@ -21,7 +21,7 @@ func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 	oldIP := l.address()
 	serveOldVersion(t, oldIP)
 
-	e := program{Dir: t.TempDir(), Options: Options{Name: "n1", Profile: "fast", Bind: l.address()}}
+	e := program{Dir: t.TempDir(), Name: "n1", Profile: "fast", Bind: l.address()}
 	if _, err := Init(e.Dir, e.Options); err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func TestNodeStopsWhenAnOldPeerStartsLater(t *testing.T) {
 	l := &lab{t: t, block: loopback.Reserve(t)}
 	oldIP := l.address()
 	token := mux.Token{ClusterID: "c-1", Key: mux.NewKey()}
-	e := program{Dir: t.TempDir(), Options: Options{Name: "n2", Profile: "fast", Bind: l.address()}, Join: oldIP, Token: token.Encode()}
+	e := program{Dir: t.TempDir(), Name: "n2", Profile: "fast", Bind: l.address(), Join: oldIP, Token: token.Encode()}
 	n, err := startProgram(t.Context(), e)
 	if err != nil {
 		t.Fatal(err)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/tree"
 )
 
 // address is an address of the cluster, with the state of this node's clients that use it. It is guarded
@@ -107,7 +106,7 @@ func (r *relay) updateLocalBackends() {
 		a.local = nil
 		for _, x := range found[a.Path] {
 			if a.isServedBy(x) {
-				a.local = append(a.local, link.Backend{Backend: tree.Backend{Path: x.Path, Node: r.node.ID}})
+				a.local = append(a.local, link.Backend{Path: x.Path, Node: r.node.ID})
 			}
 		}
 		if a.local != nil {

@@ -15,7 +15,7 @@ func (w *world) announce(p *program, list ...link.Address) {
 	routes := make(map[string][]link.Backend)
 	for i := range list {
 		list[i].Path, list[i].Wanted = child, true
-		routes[list[i].ID()] = []link.Backend{{Backend: tree.Backend{Path: p.Path, Node: p.node.ip}, Gate: p.node.Tell(true).Gate}}
+		routes[list[i].ID()] = []link.Backend{{Path: p.Path, Node: p.node.ip, Gate: p.node.Tell(true).Gate}}
 	}
 	w.tell(link.PortsDown{Addresses: &link.Addresses{Sum: fmt.Sprint(list), List: list}, Routes: routes})
 }
@@ -33,7 +33,7 @@ func TestOldInstanceServesAChangedPort(t *testing.T) {
 			{{Name: "renamed", At: 6379}, {Name: "main", At: 6379}},
 			{{Name: "main", At: 6380}, {Name: "main@old", At: 6379}},
 		} {
-			w.announce(p, link.Address{Address: tree.Address{Port: ports[0]}}, link.Address{Address: tree.Address{Port: ports[1]}, Lingering: true})
+			w.announce(p, link.Address{Port: ports[0]}, link.Address{Port: ports[1], Lingering: true})
 			for _, port := range ports {
 				conn, err := client.tryDial(port.At)
 				w.must(err)
@@ -47,7 +47,7 @@ func TestOwnAddressReachesAnInstanceThatIsNotReady(t *testing.T) {
 	nearAndFar(t, func(w *world, client *node) {
 		w.port.Each = true
 		p := w.b.start(child, 0).listen()
-		w.announce(p, link.Address{Address: tree.Address{Port: w.port}})
+		w.announce(p, link.Address{Port: w.port})
 		w.b.unready.Store(true)
 		pass(time.Second)
 		w.reaches(client.dial(), p)
@@ -62,7 +62,7 @@ func TestDrainedNodeIsUnhealthyButServes(t *testing.T) {
 		p := w.b.start(child, 0).listen()
 		w.tell(link.PortsDown{Absent: &link.Absent{Draining: []string{w.a.ip}}})
 		for _, unhealthy := range []bool{false, true} {
-			w.announce(p, link.Address{Address: tree.Address{Port: w.port}, UnhealthyWhenDrained: unhealthy})
+			w.announce(p, link.Address{Port: w.port, UnhealthyWhenDrained: unhealthy})
 			if w.a.isHealthy() == unhealthy || !w.c.isHealthy() {
 				w.Errorf("with %v: drained node %v, other node %v", unhealthy, w.a.isHealthy(), w.c.isHealthy())
 			}

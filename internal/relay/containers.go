@@ -116,7 +116,7 @@ const oneClientWait = 5 * time.Second
 func (r *relay) listenForOneClient(id string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	f := &frontend{binding: binding{network: "tcp"}, address: r.findAddress(id)}
+	f := &frontend{network: "tcp", address: r.findAddress(id)}
 	if f.address == nil {
 		return ""
 	}

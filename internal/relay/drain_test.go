@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/tree"
 )
 
 const defaultDrain = 5 * time.Second
@@ -108,7 +107,7 @@ func TestEndDrainStopsAtOnce(t *testing.T) {
 
 func TestDrainedNodePassesPublishedPortOfEachNodeChildOn(t *testing.T) {
 	inWorld(t, func(w *world) {
-		w.declareAddress(link.Address{Address: tree.Address{EachNode: true}})
+		w.declareAddress(link.Address{EachNode: true})
 		own, other := w.a.start(child+"/a", 0).listen(), w.b.start(child+"/b", 0).listen()
 		dialPublished := func() net.Conn {
 			conn, err := w.net.Host("10.0.0.9").Dial(w.Context(), fmt.Sprint(w.a.ip, ":", w.port.Publish))

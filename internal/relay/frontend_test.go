@@ -9,14 +9,13 @@ import (
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/relayext"
-	"github.com/selfware/selfware/tree"
 )
 
 func TestSocketsForContainersOnTheMachine(t *testing.T) {
 	list := []link.Address{
-		{Address: tree.Address{Path: "shop/front", Port: tree.Port{At: 8080, Publish: 80}}},
-		{Address: tree.Address{Path: "shop/web", Port: tree.Port{IP: "127.1.0.1", At: 80, Inside: 80}}},
-		{Address: tree.Address{Path: "shop/admin", Port: tree.Port{IP: "127.1.0.2", At: 9000, Inside: 80}}},
+		{Path: "shop/front", At: 8080, Publish: 80},
+		{Path: "shop/web", IP: "127.1.0.1", At: 80, Inside: 80},
+		{Path: "shop/admin", IP: "127.1.0.2", At: 9000, Inside: 80},
 	}
 	services := &Services{ByPath: map[string]netip.Addr{"shop/admin": netip.MustParseAddr("198.18.0.2")}}
 	for name, tc := range map[string]struct {
@@ -51,7 +50,7 @@ func TestSocketsForContainersOnTheMachine(t *testing.T) {
 }
 
 func TestPortOfAContainerTakesNothingFromTheMachine(t *testing.T) {
-	a := link.Address{Address: tree.Address{Path: "shop/web", Port: tree.Port{Inside: 7402}}}
+	a := link.Address{Path: "shop/web", Inside: 7402}
 	r := &relay{node: &Node{Cluster: "c"}, services: &Services{ByPath: map[string]netip.Addr{"shop/web": netip.MustParseAddr("198.18.0.2")}}}
 	r.containers = containerService{view: &netmap.RelayView{MachineTrees: []string{"other"}}, routerGroup: relayext.RouterGroup + "a"}
 	all := r.frontendsOf(&address{Address: a}, nil)

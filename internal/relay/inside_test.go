@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay/proxy"
 )
 
@@ -42,7 +41,7 @@ func FuzzTunnel(f *testing.F) {
 func TestLimitsOfConnectionsAndSenders(t *testing.T) {
 	var now time.Duration
 	r := &relay{cfg: Config{Clock: func() time.Duration { return now }}, busy: MaxConnections}
-	f := &frontend{address: &address{Address: link.Address{Wanted: true}}, udpClients: make(map[string]*udpClient)}
+	f := &frontend{address: &address{Wanted: true}, udpClients: make(map[string]*udpClient)}
 	for port := range MaxSenders + 1 {
 		now++
 		r.onDatagram(f, &net.UDPAddr{Port: port}, []byte("x"))

@@ -5,11 +5,10 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/tree"
 )
 
 func (p *program) asBackend(isKept bool) link.Backend {
-	return link.Backend{Backend: tree.Backend{Path: p.Path, Node: p.node.ip}, Gate: p.node.Tell(true).Gate, Kept: isKept}
+	return link.Backend{Path: p.Path, Node: p.node.ip, Gate: p.node.Tell(true).Gate, Kept: isKept}
 }
 
 // loseAndKeep declares the node of a program lost, and keeps the program behind the others.

@@ -19,7 +19,7 @@ const (
 // declarePool turns the child into a named pool without names.
 func (w *world) declarePool() {
 	w.port.Publish = 0
-	list := []link.Address{{Address: tree.Address{Path: child, Port: w.port, Pool: child}, Wanted: true}}
+	list := []link.Address{{Path: child, Port: w.port, Pool: child, Wanted: true}}
 	w.tell(link.PortsDown{Addresses: &link.Addresses{Sum: "pool", List: list}, Named: link.NamedInstances{IsComplete: true}})
 }
 

@@ -8,12 +8,11 @@ import (
 
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
-	"github.com/selfware/selfware/tree"
 )
 
 func (w *world) declareOnceListening(wasReady bool) {
 	w.port.OnceListening = true
-	list := []link.Address{{Address: tree.Address{Path: child, Port: w.port}, Wanted: true, WasReady: wasReady}}
+	list := []link.Address{{Path: child, Port: w.port, Wanted: true, WasReady: wasReady}}
 	w.tell(link.PortsDown{Addresses: &link.Addresses{Sum: fmt.Sprint(list), List: list}})
 }
 
@@ -81,7 +80,7 @@ func TestSocketForOneClient(t *testing.T) {
 
 func TestConnectionsWaitForASlowUpdate(t *testing.T) {
 	inWorld(t, func(w *world) {
-		list := []link.Address{{Address: tree.Address{Path: child, Port: w.port}, Wanted: true, Updating: true}}
+		list := []link.Address{{Path: child, Port: w.port, Wanted: true, Updating: true}}
 		w.tell(link.PortsDown{Addresses: &link.Addresses{Sum: fmt.Sprint(list), List: list}})
 		p := w.startUnready()
 		time.AfterFunc(5*hold/2, func() { w.b.unready.Store(false) })

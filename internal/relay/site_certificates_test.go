@@ -18,7 +18,7 @@ const secureHost = "shop.example.com"
 // secureTable returns a table with a host that waits for its first certificate.
 func secureTable(withheld ...string) *site.Table {
 	return &site.Table{
-		Routes:   []site.Route{{URL: site.URL{Secure: true, Host: secureHost}, Address: id}},
+		Routes:   []site.Route{{Secure: true, Host: secureHost, Address: id}},
 		Settings: site.Settings{HTTPPort: 8081, HTTPSPort: sitePort}, Thumbprint: "print", Listens: true, Withheld: withheld,
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/tree"
 )
@@ -57,7 +56,7 @@ func (r *relay) siteFrontends() (all []*frontend) {
 	for _, ip := range ips {
 		for i, port := range r.sites.ports {
 			all = append(all, &frontend{
-				binding: binding{"tcp", netip.AddrPortFrom(ip, uint16(port)), r.node.Cluster}, address: &address{Address: link.Address{Wanted: true}},
+				binding: binding{"tcp", netip.AddrPortFrom(ip, uint16(port)), r.node.Cluster}, address: &address{Wanted: true},
 				published: true, sitePort: []sitePort{plainPort, securePort}[i],
 			})
 		}

@@ -17,7 +17,6 @@ import (
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/relay/proxy"
-	"github.com/selfware/selfware/tree"
 )
 
 const sitePort = 8080
@@ -32,7 +31,7 @@ func inSiteWorld(t *testing.T, test func(w *world, entry *node)) {
 
 func (w *world) declareSite() {
 	w.declareAddress(link.Address{HasURL: true})
-	routes := []site.Route{{URL: site.URL{Host: "shop.test"}, Address: id}}
+	routes := []site.Route{{Host: "shop.test", Address: id}}
 	w.tell(link.PortsDown{Sites: &site.Table{Routes: routes, Settings: site.Settings{HTTPPort: sitePort, HTTPSPort: 8443}, Listens: true}})
 }
 
@@ -225,7 +224,7 @@ func TestNotFoundIsTriedOnOtherRevision(t *testing.T) {
 		for _, outdated := range []*webProgram{lacks, has} {
 			var route []link.Backend
 			for _, p := range []*webProgram{lacks, has} {
-				route = append(route, link.Backend{Backend: tree.Backend{Path: p.Path, Node: p.node.ip}, Gate: p.node.Tell(true).Gate, Outdated: p == outdated})
+				route = append(route, link.Backend{Path: p.Path, Node: p.node.ip, Gate: p.node.Tell(true).Gate, Outdated: p == outdated})
 			}
 			w.tell(link.PortsDown{Routes: map[string][]link.Backend{id: route}})
 			if gets, posts := countNotFound("GET"), countNotFound("POST"); gets > 0 || posts == 0 {
@@ -337,7 +336,7 @@ func TestLimitOfSiteConnections(t *testing.T) {
 
 func TestAbandonedUploadDelaysNoStop(t *testing.T) {
 	inSiteWorld(t, func(w *world, entry *node) {
-		routes := []site.Route{{URL: site.URL{Host: "shop.test"}, Address: id, ResponseTimeout: time.Second}}
+		routes := []site.Route{{Host: "shop.test", Address: id, ResponseTimeout: time.Second}}
 		w.tell(link.PortsDown{Sites: &site.Table{Routes: routes, Settings: site.Settings{HTTPPort: sitePort, HTTPSPort: 8443}, Listens: true}})
 		p := w.b.start(child, 0).serve(func(net.Conn) { <-w.Context().Done() })
 		w.route(p)

@@ -103,7 +103,7 @@ func (w *world) tell(news link.PortsDown) {
 func (w *world) declare(wanted bool, more ...tree.Port) {
 	var list []link.Address
 	for _, p := range append(more, w.port) {
-		list = append(list, link.Address{Address: tree.Address{Path: child, Port: p}, Wanted: wanted})
+		list = append(list, link.Address{Path: child, Port: p, Wanted: wanted})
 	}
 	w.tell(link.PortsDown{Addresses: &link.Addresses{Sum: fmt.Sprint(list), List: list}})
 }
@@ -130,7 +130,7 @@ type program struct {
 // start starts one that does not listen yet. With a lease, it is exclusive.
 func (n *node) start(path string, lease time.Duration) *program {
 	n.w.epoch++
-	p := &program{Ref: tree.Ref{Path: path, Epoch: n.w.epoch}, node: n, host: n.machine.Loopback.Host(tree.Localhost)}
+	p := &program{Path: path, Epoch: n.w.epoch, node: n, host: n.machine.Loopback.Host(tree.Localhost)}
 	if lease > 0 {
 		p.token = fence.Token{Generation: 1, Epoch: uint64(p.Epoch)}
 		n.Hold(n.clock() + lease)

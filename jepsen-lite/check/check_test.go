@@ -194,7 +194,7 @@ func (in *Input) delayRestart(at, delay int) {
 // alone adds what a node told of storm/a.
 func (in *Input) alone(at int, before, after int) {
 	in.Log.Decisions = append(in.Log.Decisions, tree.Decision{
-		Stamp: tree.Stamp{Index: uint64(at / 10), Time: time.Duration(at) * time.Millisecond}, Path: "storm/a",
+		Index: uint64(at / 10), Time: time.Duration(at) * time.Millisecond, Path: "storm/a",
 		Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseAutonomy},
 		Before: tree.Budget{Used: before, Max: 2}, After: tree.Budget{Used: after, Max: 2},
 	})
@@ -202,7 +202,7 @@ func (in *Input) alone(at int, before, after int) {
 
 func (in *Input) escalate(at int, used int) {
 	in.Log.Decisions = append(in.Log.Decisions, tree.Decision{
-		Stamp: tree.Stamp{Index: uint64(at / 10), Time: time.Duration(at) * time.Millisecond}, Path: "storm/a", Verdict: tree.VerdictEscalate,
+		Index: uint64(at / 10), Time: time.Duration(at) * time.Millisecond, Path: "storm/a", Verdict: tree.VerdictEscalate,
 		Before: tree.Budget{Used: used, Max: 2}, After: tree.Budget{Used: used, Max: 2},
 	})
 }
@@ -356,7 +356,7 @@ func TestCheckers(t *testing.T) {
 			for i := range 3 {
 				in.born("storm/a", uint64(2000+i), 12_000+1000*i, "crash")
 			}
-			in.Log.Decisions = append(in.Log.Decisions, tree.Decision{Stamp: tree.Stamp{Index: 2001}, Path: "storm/a", Verdict: tree.VerdictReset})
+			in.Log.Decisions = append(in.Log.Decisions, tree.Decision{Index: 2001, Path: "storm/a", Verdict: tree.VerdictReset})
 		}, ""},
 		{"intensity", "lives that a node began alone", func(in *Input) {
 			for i := range 3 {

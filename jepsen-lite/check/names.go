@@ -100,7 +100,7 @@ func (in *Input) poolCalls(v *Verdict) (all []poolCall) {
 		all = append(all, poolCall{c, in.toNameSet(names, v)})
 	}
 	for _, r := range in.forcedRecoveries() {
-		recovery := call{Op: history.Op{Kind: history.Write, Time: r.To + 1}, outcome: history.OK, returned: r.To + 2}
+		recovery := call{Kind: history.Write, Time: r.To + 1, outcome: history.OK, returned: r.To + 2}
 		all = append(all, poolCall{recovery, in.namesAt(r.Index, v)})
 	}
 	return all

@@ -78,7 +78,7 @@ func TestCheckerOfNames(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := &namesRun{Input: &Input{Run: history.Run{MaxNames: 3, Killed: ms(5000)}}}
-			for _, name := range strings.Fields("a b c d") {
+			for name := range strings.FieldsSeq("a b c d") {
 				r.Run.Children = append(r.Run.Children, history.Child{Path: "saas/a/" + name, Named: true})
 			}
 			r.add("a b")

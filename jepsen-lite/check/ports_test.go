@@ -16,7 +16,7 @@ func portRun() *Input {
 	}
 	for i := range 30 {
 		in.Exchanges = append(in.Exchanges, history.Exchange{
-			Request: history.Request{Kind: history.Read}, Node: "n1", Fresh: true, Began: ms(1000 * i), Ended: ms(1000*i + 10),
+			Kind: history.Read, Node: "n1", Fresh: true, Began: ms(1000 * i), Ended: ms(1000*i + 10),
 			Reply: history.Reply{Value: "a", Epoch: uint64(1 + min(i/5, 1)), Said: ms(1000*i + 5)},
 		})
 	}

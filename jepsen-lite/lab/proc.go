@@ -36,7 +36,7 @@ func parseStat(pid int, line []byte) (procStat, error) {
 	if len(f) < 20 {
 		return procStat{}, fmt.Errorf("cannot read the stat of pid %d: %q", pid, line)
 	}
-	s := procStat{Proc: Proc{PID: pid}, state: f[0][0]}
+	s := procStat{PID: pid, state: f[0][0]}
 	var errs [2]error
 	s.parent, errs[0] = strconv.Atoi(f[1])
 	s.Start, errs[1] = strconv.ParseUint(f[19], 10, 64)

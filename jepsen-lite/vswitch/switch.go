@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/netip"
 	"sync"
@@ -109,9 +110,7 @@ func (s *Switch) Attach(name string, ip netip.Addr, dev Device) error {
 		next.ports = append(next.ports, grown)
 		next.indexByName[p.name] = i
 	}
-	for addr, i := range old.indexByAddr {
-		next.indexByAddr[addr] = i
-	}
+	maps.Copy(next.indexByAddr, old.indexByAddr)
 	mine := &port{name: name, dev: dev}
 	for i := range old.ports {
 		mine.to = append(mine.to, s.newLink(me, i))

@@ -152,8 +152,7 @@ func classifyOutcome(kind history.Kind, err error) (history.OpType, string) {
 	if err == nil {
 		return history.OK, ""
 	}
-	var p *apitype.Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*apitype.Problem](err); ok {
 		switch p.Code {
 		case apitype.CodeUncertain, apitype.CodeUnreachable, apitype.CodeInternal:
 			return history.Info, p.Code

@@ -65,7 +65,7 @@ func (p *portClient) run(ctx context.Context, out *history.Stream[history.Exchan
 		case <-ctx.Done():
 			return
 		}
-		x := history.Exchange{Request: history.Request{Kind: history.Read}, Node: p.node.Name(), Began: history.Now(), Fresh: p.conn == nil}
+		x := history.Exchange{Kind: history.Read, Node: p.node.Name(), Began: history.Now(), Fresh: p.conn == nil}
 		if p.rng.IntN(3) == 0 {
 			x.Kind, x.Value = history.Write, strconv.FormatInt(p.lastValue.Add(1), 10)
 		}

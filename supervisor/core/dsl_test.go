@@ -81,7 +81,7 @@ type parsed struct {
 
 func parseLine(line string) (parsed, error) {
 	p := parsed{child: tree.ChildSpec{RestartType: tree.Permanent, Program: &tree.Program{Argv: []string{"v1"}}}}
-	for _, word := range strings.Fields(line) {
+	for word := range strings.FieldsSeq(line) {
 		if err := p.word(word); err != nil {
 			return p, fmt.Errorf("cannot read %q: %v", line, err)
 		}

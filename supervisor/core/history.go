@@ -33,7 +33,7 @@ func flattenDecision(d *tree.Decision) decisionFields {
 func (f *decisionFields) toDecision(path string) tree.Decision {
 	n, s := &f.numbers, &f.texts
 	return tree.Decision{
-		Stamp: tree.Stamp{Index: uint64(n[0]), Pos: uint16(n[1]), Time: time.Duration(n[2]), Generation: uint64(n[9])},
+		Index: uint64(n[0]), Pos: uint16(n[1]), Time: time.Duration(n[2]), Generation: uint64(n[9]),
 		Epoch: tree.Epoch(n[3]), Delay: time.Duration(n[6]), Count: int(n[7]), First: time.Duration(n[8]),
 		Before: tree.Budget{Used: int(n[4]), Max: int(n[10]), Period: time.Duration(n[11]), Held: int(n[12])},
 		After:  tree.Budget{Used: int(n[5]), Max: int(n[10] + n[14]), Period: time.Duration(n[11] + n[15]), Held: int(n[13])},

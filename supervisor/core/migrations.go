@@ -56,7 +56,7 @@ func (cp *composeProject) recordMigrations() {
 	for _, child := range slices.SortedFunc(maps.Keys(cp.startOrder.finishers), compareStartOrder) {
 		for _, n := range child.workersInSubtree() {
 			if n.life.orderedAction() == tree.Run && cp.indexOfMigration(n) < 0 {
-				run := migrationRun{Ref: tree.Ref{Path: n.path, Epoch: n.life.Epoch}, Revision: cp.revisions.revisionOf(n), Needs: cp.nodes.dependenciesOf(n)}
+				run := migrationRun{Path: n.path, Epoch: n.life.Epoch, Revision: cp.revisions.revisionOf(n), Needs: cp.nodes.dependenciesOf(n)}
 				cp.Migrations = append(slices.Clip(cp.Migrations), run)
 			}
 		}

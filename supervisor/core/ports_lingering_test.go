@@ -106,8 +106,8 @@ func TestNothingLingersWithoutRollout(t *testing.T) {
 // listens on.
 func TestLingeringAddressesShareNoNumber(t *testing.T) {
 	set := newAddressSet(nil)
-	set.addLingering(tree.Address{Path: "a", Port: tree.Port{Name: "p", At: 80, Listen: 3000}})
-	set.addLingering(tree.Address{Path: "b", Port: tree.Port{Name: "p", At: 80, Publish: 8000}})
+	set.addLingering(tree.Address{Path: "a", Name: "p", At: 80, Listen: 3000})
+	set.addLingering(tree.Address{Path: "b", Name: "p", At: 80, Publish: 8000})
 	if got, want := describeAddresses(set.lingering), "a:p 80 0 tcp, b:p 0 8000 tcp"; got != want || set.lingering[0].Listen != 0 {
 		t.Errorf("got %+v, want %s", set.lingering, want)
 	}

@@ -35,7 +35,7 @@ func (t *Tree) orderFor(n *node) (string, tree.Order, bool) {
 	}
 	o := tree.Order{
 		Action: action,
-		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.currentProgram(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
+		Path:   n.path, Epoch: l.Epoch, Program: n.currentProgram(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
 		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instanceName(), Reloads: t.nodes.reloadsOnFileChange(n),
 	}
 	o.Paused = n.effectivePause() != nil
@@ -95,7 +95,7 @@ func (n *node) pendingRequest() (tree.Request, bool) {
 func (n *node) placementRequest() tree.Request {
 	l := &n.life
 	r := tree.Request{
-		Ref: tree.Ref{Path: n.path, Epoch: l.Epoch}, Placement: n.spec.Placement, Func: funcName(n.spec.Program), Starts: n.spec.Program.Prerequisites(), Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home,
+		Path: n.path, Epoch: l.Epoch, Placement: n.spec.Placement, Func: funcName(n.spec.Program), Starts: n.spec.Program.Prerequisites(), Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home,
 	}
 	r.Listens, r.Uses = n.spec.Program.Listens(), n.spec.Program.Used()
 	r.Stays, r.FollowsPin = n.spec.Stays, n.job != nil && !n.hasVolumes()

@@ -21,7 +21,7 @@ func TestNamesAreThoseOfKill(t *testing.T) {
 }
 
 func FuzzNumber(f *testing.F) {
-	for _, name := range strings.Fields("RTMIN+0 SIGRTMIN+30 RTMIN+31 RTMAX-30 RTMAX+1 RTMIN-1 RTMIN+ RTMIN++1 RTMIN+-1 RTMIN+01 TERM") {
+	for name := range strings.FieldsSeq("RTMIN+0 SIGRTMIN+30 RTMIN+31 RTMAX-30 RTMAX+1 RTMIN-1 RTMIN+ RTMIN++1 RTMIN+-1 RTMIN+01 TERM") {
 		f.Add(name)
 	}
 	pattern := regexp.MustCompile(Pattern)

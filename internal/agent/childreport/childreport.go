@@ -20,7 +20,7 @@ type Report struct {
 // FromProcess returns the report for a process or a function of this node.
 func FromProcess(p runner.Process) Report {
 	r := Report{
-		Run:    usage.Run{Path: p.Name, PID: p.PID, Started: p.Since, NotEnforced: p.Unenforced, NotReady: p.Unready, ReadyUntil: p.ReadyUntil},
+		Path: p.Name, PID: p.PID, Started: p.Since, NotEnforced: p.Unenforced, NotReady: p.Unready, ReadyUntil: p.ReadyUntil,
 		Status: p.Status, Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks, StartupFailure: p.StartupFailure,
 	}
 	if p.Waiting != "" {

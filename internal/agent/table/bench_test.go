@@ -31,7 +31,7 @@ func BenchmarkStart(b *testing.B) {
 	for b.Loop() {
 		for _, kind := range []string{"function", "process"} {
 			epoch++
-			l, table := agent.Launch{Ref: tree.Ref{Path: "t/c", Epoch: epoch}, Program: programs[kind]}, tables[kind]
+			l, table := agent.Launch{Path: "t/c", Epoch: epoch, Program: programs[kind]}, tables[kind]
 			begun := time.Now()
 			if err := table.Start(l); err != nil {
 				b.Fatal(err)

@@ -58,7 +58,7 @@ func launch(path string, epoch uint64, p tree.Program) agent.Launch {
 		p.Func = "f"
 	}
 	return agent.Launch{
-		Ref: tree.Ref{Path: path, Epoch: tree.Epoch(epoch)}, Program: &p,
+		Path: path, Epoch: tree.Epoch(epoch), Program: &p,
 		Env: []string{
 			"A=b=c", "SELFWARE_ATTEMPT=2", fence.Env + "=" + fence.Token{Generation: 1, Epoch: epoch}.String(),
 			"SELFWARE_START_REASON=crash",
@@ -227,7 +227,7 @@ func TestLife(t *testing.T) {
 		if err := r.Start(l); err == nil {
 			t.Error("it was started twice")
 		}
-		if err := r.Start(agent.Launch{Ref: tree.Ref{Path: "t/b"}, Program: &tree.Program{Argv: []string{"x"}}}); err == nil ||
+		if err := r.Start(agent.Launch{Path: "t/b", Program: &tree.Program{Argv: []string{"x"}}}); err == nil ||
 			!strings.Contains(err.Error(), "functions only") {
 			t.Errorf("a process: %v", err)
 		}

@@ -33,8 +33,8 @@ func splitDestination(text string) (h Host, err error) {
 	if rest, ok := strings.CutPrefix(text, Scheme); ok {
 		text = strings.TrimSuffix(rest, "/")
 	}
-	if at := strings.LastIndexByte(text, '@'); at >= 0 {
-		h.user, text = text[:at], text[at+1:]
+	if user, rest, found := strings.CutLast(text, "@"); found {
+		h.user, text = user, rest
 		if !isPlainName(strings.ReplaceAll(h.user, "@", ".")) { // directory services have users like ann@example.com
 			return h, errors.New("the user name is not valid")
 		}

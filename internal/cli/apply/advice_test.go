@@ -31,7 +31,7 @@ func TestAdviceIsGivenForNewURLsAndEndedBackups(t *testing.T) {
 }
 
 func TestPublishedAddressIsOnANodeThatServesIt(t *testing.T) {
-	port := apitype.Port{Path: "net/dns", PortAddress: apitype.PortAddress{Publish: 53, Protocol: "udp"}, Faults: []apitype.Refusal{{Node: "n2"}}}
+	port := apitype.Port{Path: "net/dns", Publish: 53, Protocol: "udp", Faults: []apitype.Refusal{{Node: "n2"}}}
 	got := describePublishedPort(port, []apitype.NodeStatus{
 		{Name: "n1", Address: "[fd00::1]:7001", Status: "lost"},
 		{Name: "n2", Address: "[fd00::2]:7001", Status: "alive"},

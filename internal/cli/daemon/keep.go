@@ -120,8 +120,7 @@ func (l launcher) runAgent(c *cli.Context) error {
 	if _, hasOldPeer := errors.AsType[*release.TooOldError](err); hasOldPeer && n != nil {
 		stopKeeper(c.Context)
 	}
-	var gone *node.RemovedError
-	if errors.As(err, &gone) {
+	if gone, ok := errors.AsType[*node.RemovedError](err); ok {
 		return exit.AsRemoved(fmt.Errorf("%w%s", err, datadir.RejoinAdviceForAgent(dir, gone)))
 	}
 	return addRebindAdvice(dir, err)

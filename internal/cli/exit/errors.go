@@ -16,8 +16,7 @@ func Report(w io.Writer, err error) int {
 	if err == nil {
 		return Done
 	}
-	var e Code
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[Code](err); ok {
 		return int(e) // the reason has already been reported
 	}
 	fmt.Fprint(w, journal.Text(slog.LevelError, ErrorText(err)))

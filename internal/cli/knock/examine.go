@@ -93,7 +93,7 @@ type probeResults struct {
 // requestProbes asks all nodes to probe this machine.
 func (c Candidate) requestProbes(ctx context.Context, first netip.AddrPort) (back probeResults, err error) {
 	t, _ := mux.ParseToken(c.Token)
-	m := &reachCheck{Newcomer: Newcomer{Bind: c.Bind.String()}, contactAddr: first.String()}
+	m := &reachCheck{Bind: c.Bind.String(), contactAddr: first.String()}
 	m.dialer = mux.Dialer{Self: mux.Identity{ClusterID: t.ClusterID, NodeID: "knock-" + rand.Text(), Key: t.Key},
 		Dial: m.dialFromBindAddress, HandshakeTimeout: 2 * time.Second, TLS: new(mux.TLS)}
 	nodes, err := m.listFullNodes(ctx, t)

@@ -8,12 +8,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/selfware/selfware/api/apitype"
 )
 
 func TestMergedLogsAreBounded(t *testing.T) {
-	p, line := logPrinter{buffering: true}, pathLine{Path: "mill/a", LogLine: apitype.LogLine{Text: strings.Repeat("x", 1<<20)}}
+	p, line := logPrinter{buffering: true}, pathLine{Path: "mill/a", Text: strings.Repeat("x", 1<<20)}
 	for mib := 1; mib <= maxBufferedBytes>>20; mib++ {
 		if err := p.printOrBuffer(line); (err != nil) != (mib == maxBufferedBytes>>20) {
 			t.Fatalf("at %d MiB: %v", mib, err)
@@ -23,7 +21,7 @@ func TestMergedLogsAreBounded(t *testing.T) {
 
 func TestMergeKeepsEachLogInOrderAndEachLineWhole(t *testing.T) {
 	line := func(path string, second int64, stream string) pathLine {
-		return pathLine{Path: path, LogLine: apitype.LogLine{Stream: stream, Text: fmt.Sprint(path, second), Time: time.Unix(second, 0).UTC(), Run: 2}}
+		return pathLine{Path: path, Stream: stream, Text: fmt.Sprint(path, second), Time: time.Unix(second, 0).UTC(), Run: 2}
 	}
 	arrived := []pathLine{line("a", 1, "stdout"), line("a", 5, "stderr"), line("a", 2, "stdout"), line("b", 3, "stdout"), line("b", 6, "stdout")}
 	var b mergeBuffer

@@ -54,9 +54,9 @@ func why() apitype.Why {
 	return apitype.Why{
 		Child: shop().Children[2], Budget: b(3),
 		Decisions: []tree.Decision{
-			{Stamp: tree.Stamp{Index: 480}, Path: "shop/web/api", Verdict: tree.VerdictStart, Cause: tree.Cause{Kind: tree.CauseInitial}, Before: b(0), After: b(0), Sentence: "shop/web/api starts (initial)"},
-			{Stamp: tree.Stamp{Index: 512}, Path: "shop/web/api", Verdict: tree.VerdictRestart, Node: "n2", Cause: tree.Cause{Kind: tree.CauseCrash, Path: "shop/web/api", Detail: "exit code 1"}, Before: b(2), After: b(3), Delay: 4 * time.Second, Sentence: "shop/web/api failed on n2 (exit code 1): restart it after 4s"},
-			{Stamp: tree.Stamp{Index: 530}, Path: "shop/web/api", Verdict: tree.VerdictMove, Cause: tree.Cause{Kind: tree.CauseGroup, Path: "shop/store"}, Before: b(3), After: b(3), Sentence: "shop/web/api moves with shop/store"},
+			{Index: 480, Path: "shop/web/api", Verdict: tree.VerdictStart, Cause: tree.Cause{Kind: tree.CauseInitial}, Before: b(0), After: b(0), Sentence: "shop/web/api starts (initial)"},
+			{Index: 512, Path: "shop/web/api", Verdict: tree.VerdictRestart, Node: "n2", Cause: tree.Cause{Kind: tree.CauseCrash, Path: "shop/web/api", Detail: "exit code 1"}, Before: b(2), After: b(3), Delay: 4 * time.Second, Sentence: "shop/web/api failed on n2 (exit code 1): restart it after 4s"},
+			{Index: 530, Path: "shop/web/api", Verdict: tree.VerdictMove, Cause: tree.Cause{Kind: tree.CauseGroup, Path: "shop/store"}, Before: b(3), After: b(3), Sentence: "shop/web/api moves with shop/store"},
 		},
 		Waiting: &apitype.Waiting{Why: "no node fits", Refusals: []apitype.Refusal{{Node: "n1", Reason: "lacks disk=ssd"}, {Node: "a-long-name", Reason: "is draining"}}},
 	}

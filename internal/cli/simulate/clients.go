@@ -121,7 +121,7 @@ func (w *world) updateRoutes(v fsm.View) {
 		for _, a := range v.Tree(name).Addresses() {
 			p := w.ports[a.ID()]
 			if p == nil {
-				p = &port{PortSummary: PortSummary{Port: a.ID()}, clients: make([]client, len(w.hosts))}
+				p = &port{Port: a.ID(), clients: make([]client, len(w.hosts))}
 				w.ports[p.Port] = p
 			}
 			backends, wanted := v.Tree(name).Backends(a.Path)

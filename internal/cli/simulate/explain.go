@@ -416,10 +416,8 @@ func (l *crashLoop) clearRestartsBelow(path string) {
 }
 
 func parentPath(path string) string {
-	if i := strings.LastIndexByte(path, '/'); i >= 0 {
-		return path[:i]
-	}
-	return path
+	parent, _, _ := strings.CutLast(path, "/")
+	return parent
 }
 
 // describeAutoShutdown says what happens when a significant worker exits by itself and is not restarted.

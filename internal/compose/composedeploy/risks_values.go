@@ -82,7 +82,7 @@ func inferMissingVariables(s *compose.Service, old, now *tree.ChildSpec) (missin
 		isInherited := slices.ContainsFunc(s.Environment, func(v compose.Variable) bool { return v.Name == name && v.IsFromOutside })
 		switch {
 		case strings.HasPrefix(name, ArgumentPrefix):
-			for _, key := range strings.Fields("entrypoint command healthcheck post_start pre_stop run before_start after_start before_stop after_stop") {
+			for key := range strings.FieldsSeq("entrypoint command healthcheck post_start pre_stop run before_start after_start before_stop after_stop") {
 				places = append(places, s.Settings.Get(key), own.Get(key))
 			}
 		case isInherited && now.Program.Env[name] == "":

@@ -358,7 +358,7 @@ func (s *composeService) convertPlacement() {
 		if m := cachedRegexp(`^node\.labels\.([^\s=!]+)\s*==\s*(.+)$`).FindStringSubmatch(v.Text); m != nil {
 			s.c.setKey("needs."+m[1], yamlQuote(m[2]), from)
 		} else {
-			s.c.noteSkipped(&setting{Value: spec.Value{Key: from.Key, Text: v.Text, Line: v.Line}, file: from.file}, "the key needs can only require that a node label has a given value")
+			s.c.noteSkipped(&setting{Key: from.Key, Text: v.Text, Line: v.Line, file: from.file}, "the key needs can only require that a node label has a given value")
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/tree"
 )
@@ -84,7 +83,7 @@ func TestDeploySaysOnceThatThePortOfADatabaseCloses(t *testing.T) {
 		text := "name: shop\nservices: {db: {image: redis, ports: ['" + entry + "']}}"
 		p, err := ConvertProject(file, []byte(text), composedeploy.Options{FetchRunning: func(string) (tree.Spec, error) { return running, nil }})
 		must(t, err)
-		risks := composedeploy.ListRisks(composedeploy.Comparison{Comparison: risk.Comparison{Running: running, Next: p.Tree}, Services: p.Services})
+		risks := composedeploy.ListRisks(composedeploy.Comparison{Running: running, Next: p.Tree, Services: p.Services})
 		return p, fmt.Sprint(p.Warnings, risks)
 	}
 	const advice = "`0.0.0.0:16379:6379`"

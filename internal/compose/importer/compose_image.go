@@ -287,7 +287,7 @@ func describeComposeItem(key, text string, item *compose.Value) string {
 // escapeVariables writes each $( as $$( in the keys in which a node expands $(NAME), so that the program gets
 // the text of the source.
 func (c *child) escapeVariables() {
-	for _, key := range strings.Fields("entrypoint run env probe readiness before_start after_start before_stop") {
+	for key := range strings.FieldsSeq("entrypoint run env probe readiness before_start after_start before_stop") {
 		if e := c.findKey(key); e != nil {
 			for _, e := range append([]*yamlEntry{e}, e.below...) {
 				e.value = strings.ReplaceAll(e.value, "$(", "$$(")

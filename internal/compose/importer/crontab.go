@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/spec"
 )
 
 const (
@@ -89,7 +88,7 @@ func (tab *crontab) convert(d *draft) error {
 			return fmt.Errorf("it sets more than %d variables", maxSettings)
 		case variable != nil:
 			value := cachedRegexp(`^"(.*)"$|^'(.*)'$`).ReplaceAllString(variable[2], "$1$2")
-			tab.vars.settings = append(tab.vars.settings, &setting{Value: spec.Value{Key: variable[1], Text: value, Line: i + 1}})
+			tab.vars.settings = append(tab.vars.settings, &setting{Key: variable[1], Text: value, Line: i + 1})
 		case job == nil:
 			return fmt.Errorf("line %d is neither NAME=value nor five fields of a time and a command", i+1)
 		case beginsWithTimeField(job[2]):
@@ -97,7 +96,7 @@ func (tab *crontab) convert(d *draft) error {
 		case tab.owner == "" && !matchesRegexp(cronUser, job[2]):
 			return fmt.Errorf("line %d has no user before its command; for the crontab of one user give --format user-crontab", i+1)
 		default:
-			tab.addJob(d, &setting{Value: spec.Value{Key: "schedule", Text: strings.Join(strings.Fields(job[1]), " "), Line: i + 1}}, job[2])
+			tab.addJob(d, &setting{Key: "schedule", Text: strings.Join(strings.Fields(job[1]), " "), Line: i + 1}, job[2])
 		}
 	}
 	tab.vars.noteUntakenSettings(&d.notes, append(cronReasons, skipReason{"*", "no job with a schedule comes after it"}))

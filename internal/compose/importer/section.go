@@ -226,7 +226,7 @@ func (f *iniFile) addLine(line, separators, file string, number int) (*setting, 
 	case len(f.current.settings) == maxSettings:
 		return nil, fmt.Errorf("%s: a section has at most %d settings", formatPosition(file, number), maxSettings)
 	}
-	s := &setting{file: file, Value: spec.Value{Key: strings.TrimSpace(line[:end]), Text: strings.TrimSpace(line[end+1:]), Line: number}}
+	s := &setting{file: file, Key: strings.TrimSpace(line[:end]), Text: strings.TrimSpace(line[end+1:]), Line: number}
 	f.current.settings = append(f.current.settings, s)
 	return s, nil
 }

@@ -52,7 +52,7 @@ func (v *service) arrangeOneshot(start, stop, cleanup []command) (_, _, _ []comm
 	hasSuccessCodes := v.peekSetting("SuccessExitStatus").textOrEmpty() != ""
 	needsProcess := len(stop)+len(cleanup) > 0 || atBoot && !hasSuccessCodes
 	if needsProcess && v.takeEnabled("RemainAfterExit") {
-		start = append(start, command{hook: hook{argv: []string{"/bin/sleep", "infinity"}}})
+		start = append(start, command{argv: []string{"/bin/sleep", "infinity"}})
 		v.c.addRemark("RemainAfterExit: a sleep process represents the service once its commands have run.")
 	} else {
 		if len(stop) > 0 {
@@ -104,7 +104,7 @@ func (v *service) convertReload(commands []command) {
 			return
 		}
 		kill := "kill -s " + cmdline.Quote(strings.TrimPrefix(signal, "SIG")) + " $MAINPID"
-		commands = append(commands, command{hook: hook{argv: shellCommand(kill)}})
+		commands = append(commands, command{argv: shellCommand(kill)})
 	}
 	if len(commands) == 1 {
 		const kill = `^(?:\S*/)?kill (?:-s |--signal[ =]|-)(\S+) \$\{?MAINPID\}?$`
@@ -154,7 +154,7 @@ func (v *service) parseCommand(words []string, from *setting) command {
 	if v.setsPath && !strings.Contains(prefixes, "|") && !strings.Contains(words[0], "/") {
 		words[0] = v.locateProgram(words[0])
 	}
-	cmd := command{words: words, from: from, hook: hook{argv: words, ignoreFailure: strings.Contains(prefixes, "-")}}
+	cmd := command{words: words, from: from, argv: words, ignoreFailure: strings.Contains(prefixes, "-")}
 	cmd.privileged = strings.Contains(prefixes, "+") || strings.Count(prefixes, "!") == 1 && v.user != "" ||
 		from.Key != "ExecStart" && v.takeEnabled("PermissionsStartOnly")
 	cmd.privileged = cmd.privileged && !v.unit.isUserUnit() // such a unit never had more rights than its user

@@ -10,10 +10,10 @@ import (
 
 // judgeFirstBackend judges the first updated instance behind a site, beside three old ones. statusOf answers the requests.
 func judgeFirstBackend(statusBefore int, statusOf func(request int) int) (do Actions) {
-	updated := Worker{Run: site.Run{Path: "shop/php/4"}, Child: "shop/php"}
+	updated := Worker{Path: "shop/php/4", Child: "shop/php"}
 	old := Worker{Child: "shop/php", Turn: tree.TurnWaits}
 	state := State{
-		Routes:  []site.Route{{URL: site.URL{Host: "shop.test"}, Address: "shop/web:http"}},
+		Routes:  []site.Route{{Host: "shop.test", Address: "shop/web:http"}},
 		Workers: []Worker{old, old, old, updated},
 		Trials:  []Trial{{Worker: updated, Policy: tree.UpdatePolicy{MinReady: 10 * time.Second}, TimeLeft: time.Hour, IsAwaited: true}},
 	}

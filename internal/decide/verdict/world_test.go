@@ -185,7 +185,7 @@ func (w *world) sendProbe(p site.Probe) site.Reply {
 }
 
 func (w *world) readState() (State, map[string]*site.Report) {
-	state, reports := State{Routes: []site.Route{{URL: site.URL{Host: host}, Address: child + ":http"}}}, make(map[string]*site.Report)
+	state, reports := State{Routes: []site.Route{{Host: host, Address: child + ":http"}}}, make(map[string]*site.Report)
 	for _, in := range w.serving {
 		state.Workers = append(state.Workers, in.Worker)
 	}

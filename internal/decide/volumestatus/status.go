@@ -72,7 +72,7 @@ func (l List) Find(name string) Status {
 	if i, found := slices.BinarySearchFunc(l, name, func(s Status, name string) int { return cmp.Compare(s.Name, name) }); found {
 		return l[i]
 	}
-	return Status{Volume: fsm.Volume{Name: name}}
+	return Status{Name: name}
 }
 
 // Describe returns all volumes that exist, are part of a transfer, or are used by a worker. The result stays valid

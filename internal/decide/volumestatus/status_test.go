@@ -65,7 +65,7 @@ func TestStatusAgreesWithTheRuleForPlacement(t *testing.T) {
 	for step := range uint64(3000) {
 		_ = s.Try(randomCommand(r, describeData(s), step+2))
 		s.M.View(func(v fsm.View) {
-			data, request := Describe(v).Find("shop/data"), tree.Request{Ref: tree.Ref{Path: "shop/a"}}
+			data, request := Describe(v).Find("shop/data"), tree.Request{Path: "shop/a"}
 			seen[data.Availability] = true
 			waits := v.TieToVolumes(&request) != ""
 			home := v.Roster().Node(request.Last)

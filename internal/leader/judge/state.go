@@ -48,7 +48,7 @@ func readTree(t *core.Tree, now time.Duration) *treeState {
 			return
 		}
 		state.version.secrets = max(state.version.secrets, t.Program(st.Path).SecretVersion)
-		w := verdict.Worker{Run: site.Run{Path: st.Path, Epoch: uint64(st.Epoch)}, Child: cmp.Or(t.Kin(st.Path), st.Path), Turn: st.Turn}
+		w := verdict.Worker{Path: st.Path, Epoch: uint64(st.Epoch), Child: cmp.Or(t.Kin(st.Path), st.Path), Turn: st.Turn}
 		if st.Phase == tree.PhaseRunning && st.NotReady == "" && !st.Supervisor {
 			state.Workers = append(state.Workers, w)
 		} else if !t.MustFinish(st.Path) { // no site needs a migration to serve

@@ -79,7 +79,7 @@ func TestRetryAfterIsRespected(t *testing.T) {
 			w.WriteHeader(http.StatusTooManyRequests)
 		}))
 		outbox := Open("", func(string) error { return nil })
-		outbox.addEntry(entry{Alert: Alert{ID: "a"}, Due: now})
+		outbox.addEntry(entry{ID: "a", Due: now})
 		var posts []time.Duration
 		for _, after := range []time.Duration{0, want - time.Millisecond, want} {
 			outbox.Flush(Slack, now.Add(after), func(alerts []Alert) error {

@@ -31,7 +31,7 @@ type parser struct {
 // overrides, then in the lines before it, and then in earlier.
 func Parse(text string, overrides, earlier LookUp) ([]Entry, error) {
 	values := make(map[string]string)
-	p := parser{rest: text, Interpolator: Interpolator{LookUp: FirstOf(overrides, FromMap(values), earlier)}}
+	p := parser{rest: text, LookUp: FirstOf(overrides, FromMap(values), earlier)}
 	var entries []Entry
 	for line := 1; p.rest != ""; {
 		start := p.rest

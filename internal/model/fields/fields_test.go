@@ -71,8 +71,8 @@ func TestEveryKeyHasARule(t *testing.T) {
 // collectFields adds the fields of a struct and of all structs below it to found, by Type.Field. Each gets the
 // type that is left without pointers, slices and maps.
 func collectFields(parent reflect.Type, found map[string]reflect.Type) {
-	for i := range parent.NumField() {
-		name, inner := parent.Name()+"."+parent.Field(i).Name, parent.Field(i).Type
+	for field := range parent.Fields() {
+		name, inner := parent.Name()+"."+field.Name, field.Type
 		if inner.Size() == 0 { // it holds no value
 			continue
 		}

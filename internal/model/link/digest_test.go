@@ -11,9 +11,9 @@ import (
 func TestWhatIsAlwaysSent(t *testing.T) {
 	full := func() Down {
 		return Down{Full: true, Orders: []Order{
-			{Order: tree.Order{Program: &tree.Program{Func: "plain"}}},
-			{Order: tree.Order{Program: &tree.Program{SecretEnv: map[string]string{"KEY": "shop/key"}}}},
-			{Order: tree.Order{Program: &tree.Program{Func: "later"}}, Delay: time.Second},
+			{Program: &tree.Program{Func: "plain"}},
+			{Program: &tree.Program{SecretEnv: map[string]string{"KEY": "shop/key"}}},
+			{Program: &tree.Program{Func: "later"}, Delay: time.Second},
 		}}
 	}
 	first, again, change := full(), full(), full()

@@ -9,8 +9,8 @@ import (
 
 func TestPortsThatAContainerReaches(t *testing.T) {
 	client := Container{
-		Instance: Instance{Path: "blog/web", Addr: addr("10.208.0.2")},
-		Hosts:    map[string]string{"cache": "shop/cache", "by-address": "198.18.0.3"},
+		Path: "blog/web", Addr: addr("10.208.0.2"),
+		Hosts: map[string]string{"cache": "shop/cache", "by-address": "198.18.0.3"},
 		Access: NewAccess("blog/web", map[string]string{"DB": "shop/db:sql", "OWN": "blog/removed"},
 			tree.Variables{"DB": "198.18.0.1:5432", "OWN": "198.18.0.4:80"}),
 	}
@@ -29,7 +29,7 @@ func TestPortsThatAContainerReaches(t *testing.T) {
 		{"an IP address in hosts", "shop/admin", "198.18.0.3:80", 0, false},
 		{"an address that its own tree has had", "shop/new", "198.18.0.4:80", 0, false},
 	} {
-		a, to := &tree.Address{Path: tc.path, Port: tree.Port{Publish: tc.publish}}, netip.MustParseAddrPort(tc.to)
+		a, to := &tree.Address{Path: tc.path, Publish: tc.publish}, netip.MustParseAddrPort(tc.to)
 		if got := d.MayConnect(client.Addr, a, to); got != tc.want {
 			t.Errorf("%s: got %v, want %v", tc.what, got, tc.want)
 		}

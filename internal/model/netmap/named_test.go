@@ -8,7 +8,7 @@ import (
 )
 
 func TestNoNameLeadsToAContainerOfANamedPool(t *testing.T) {
-	client := Container{Instance: Instance{Path: "saas/front", Addr: addr("10.208.0.2")}}
+	client := Container{Path: "saas/front", Addr: addr("10.208.0.2")}
 	acme := Instance{Path: "saas/tenants/acme", OfMany: true, Addr: addr("10.208.4.2"), Running: true}
 	names := NewNames(&Directory{NamedPools: []string{"saas/tenants"}, Local: []Container{client}, Remote: []Instance{acme}})
 	for _, name := range []string{"tenants", "tasks.tenants", "tenants-acme"} {
@@ -19,10 +19,10 @@ func TestNoNameLeadsToAContainerOfANamedPool(t *testing.T) {
 }
 
 func TestOtherTreeNeedsUsesForANamedPool(t *testing.T) {
-	pool := tree.Address{Path: "saas/tenants", Pool: "saas/tenants", Port: tree.Port{At: 8080, Inside: 80}}
+	pool := tree.Address{Path: "saas/tenants", Pool: "saas/tenants", At: 8080, Inside: 80}
 	acme := pool.OfInstance("saas/tenants/acme")
 	for value, want := range map[string]bool{"tenants.saas.internal:80": true, "tenants.saas.internal:81": false, "rooms.saas.internal:80": false} {
-		client := Container{Instance: Instance{Path: "front/nginx", Addr: addr("10.208.0.2")}, Access: &Access{Addresses: []string{value}}}
+		client := Container{Path: "front/nginx", Addr: addr("10.208.0.2"), Access: &Access{Addresses: []string{value}}}
 		if got := (&Directory{Local: []Container{client}}).MayConnect(client.Addr, &acme, netip.AddrPort{}); got != want {
 			t.Errorf("with %s: got %v", value, got)
 		}

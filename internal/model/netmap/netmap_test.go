@@ -56,9 +56,9 @@ func exampleDirectory() *Directory {
 		d.Services[path] = addToAddress(addr("198.18.0.1"), i)
 	}
 	d.Local = []Container{
-		{Instance: Instance{Path: "shop/b/api", Addr: addr("10.208.0.2"), Running: true}, Hosts: map[string]string{"me": "shop/b/api", "far": "blog/cache", "mail": "192.0.2.7"}},
-		{Instance: Instance{Path: "shop/Web/1", OfMany: true, Addr: addr("10.208.0.3"), Running: true}},
-		{Instance: Instance{Path: "shop/Web/3", OfMany: true, Addr: addr("10.208.0.4")}},
+		{Path: "shop/b/api", Addr: addr("10.208.0.2"), Running: true, Hosts: map[string]string{"me": "shop/b/api", "far": "blog/cache", "mail": "192.0.2.7"}},
+		{Path: "shop/Web/1", OfMany: true, Addr: addr("10.208.0.3"), Running: true},
+		{Path: "shop/Web/3", OfMany: true, Addr: addr("10.208.0.4")},
 	}
 	d.Remote = []Instance{
 		{Path: "shop/Web/2", OfMany: true, Addr: addr("10.208.4.2"), Running: true, Ready: true},

@@ -40,7 +40,7 @@ func TestAnswers(t *testing.T) {
 	_, s.upstreams.port, _ = net.SplitHostPort(upstream)
 	s.SetDirectory(&netmap.Directory{
 		Services: map[string]netip.Addr{"shop/db": netip.MustParseAddr("198.18.0.1")},
-		Local:    []netmap.Container{{Instance: netmap.Instance{Path: "shop/web", Addr: netip.MustParseAddr("127.0.0.1")}}},
+		Local:    []netmap.Container{{Path: "shop/web", Addr: netip.MustParseAddr("127.0.0.1")}},
 	})
 	server := serveUDP(t, s.ServeUDP)
 	for _, c := range []struct {

@@ -164,7 +164,7 @@ func writeSettings(settings ...string) error {
 func disableIPv6(name string) { _ = writeSettings("ipv6/conf/" + name + "/disable_ipv6=1") }
 
 func linkAt(index int) netlink.Link {
-	return &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: index}}
+	return &netlink.Device{Index: index}
 }
 
 // IPNetOf converts a prefix for package netlink.

@@ -158,7 +158,7 @@ func (k *Keeper) registerChild(m *wire.Message, pid int, began time.Duration, gr
 	start := k.clock.startTimeOf(pid, began, now)
 	c := &proc{
 		key: m.Key, pid: pid, start: start, forked: now, exclusive: m.Exclusive, endsWithAgent: m.EndsWithAgent,
-		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, family: family{First: pid, Follows: m.Follows},
+		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, First: pid, Follows: m.Follows,
 	}
 	c.InContainer, c.RuntimeRuns = m.Spec.Detaches, m.Spec.Detaches
 	c.SignalsFirst = m.Number&wire.SignalsFirst != 0

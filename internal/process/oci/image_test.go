@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/selfware/selfware/internal/model/layout"
 )
 
 // writeFolder creates a folder with files. A text that begins with "->" makes a symbolic link.
@@ -30,7 +28,7 @@ func writeFolder(t *testing.T, files map[string]string) string {
 }
 
 func TestCommandFollowsDockersRules(t *testing.T) {
-	image := Image{Config: layout.Config{Entrypoint: []string{"entry"}, Cmd: []string{"cmd"}}}
+	image := Image{Entrypoint: []string{"entry"}, Cmd: []string{"cmd"}}
 	own := &Container{Entrypoint: []string{"own"}, SetsEntrypoint: true}
 	for want, got := range map[string][]string{
 		"entry cmd": image.Command(&Container{}, nil),
@@ -46,7 +44,7 @@ func TestCommandFollowsDockersRules(t *testing.T) {
 }
 
 func TestLookUpUser(t *testing.T) {
-	image := Image{Config: layout.Config{User: "app:staff"}, root: writeFolder(t, map[string]string{
+	image := Image{User: "app:staff", root: writeFolder(t, map[string]string{
 		"etc/passwd": "root:x:0:0::/root:/bin/sh\nbroken\napp:x:999:998::/home/app:/bin/sh\n",
 		"etc/group":  "app:x:998:\n7:x:60:\nstaff:x:50:\nssl:x:101:other,app\n",
 	})}

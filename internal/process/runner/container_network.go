@@ -207,7 +207,7 @@ func (r *Runner) Containers() (all []netmap.Container) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for n := range r.containers.networks {
-		c := netmap.Container{Instance: netmap.Instance{Path: n.Path, OfMany: n.names.OfMany, Addr: n.addr}, Hosts: n.names.Hosts, Access: n.names.Access}
+		c := netmap.Container{Path: n.Path, OfMany: n.names.OfMany, Addr: n.addr, Hosts: n.names.Hosts, Access: n.names.Access}
 		if p := n.user; p != nil && p.kind == kindChild {
 			c.Running, c.Ready = p.pid != 0, p.isServing()
 		}
@@ -231,7 +231,7 @@ func (r *Runner) Containers() (all []netmap.Container) {
 
 // describeContainerWithoutAddress returns false unless p is a child with an image that has no network in the router.
 func (p *proc) describeContainerWithoutAddress() (netmap.Container, bool) {
-	c, state := netmap.Container{Instance: netmap.Instance{Path: p.name}}, &p.container
+	c, state := netmap.Container{Path: p.name}, &p.container
 	switch s := p.start.spec; {
 	case p.kind != kindChild || state.network != nil:
 		return c, false

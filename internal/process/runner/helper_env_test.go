@@ -31,7 +31,7 @@ func TestHelperIgnoresEnvironmentOfChild(t *testing.T) {
 // TestHelperPassesNoDescriptor: the program does not inherit the file that held its environment.
 func TestHelperPassesNoDescriptor(t *testing.T) {
 	g := newRig(t, Config{})
-	got := g.run(Spec{Argv: []string{"ls", "-l", "/proc/self/fd"}, Sandbox: Sandbox{NoNewPrivs: true}})
+	got := g.run(Spec{Argv: []string{"ls", "-l", "/proc/self/fd"}, NoNewPrivs: true})
 	if strings.Contains(got, "memfd") {
 		t.Errorf("the program has these descriptors:\n%s", got)
 	}

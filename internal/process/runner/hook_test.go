@@ -225,7 +225,7 @@ func TestHooksOutliveTheirRunner(t *testing.T) {
 		spec.Limits, spec.Umask, spec.Argv[2] = map[string]Limit{"nofile": {77, 77}}, new(0o27), has+spec.Argv[2]
 		g := h.next()
 		g.start(spec)
-		for _, step := range strings.Fields("a b c d e f") {
+		for step := range strings.FieldsSeq("a b c d e f") {
 			if step == "d" {
 				g.wait("c", Up)
 				g.Stop("c", "test")
@@ -283,7 +283,7 @@ func TestFailedHookIsReportedUntilSettled(t *testing.T) {
 func TestHookHasTheRightsOfItsChild(t *testing.T) {
 	need.Root(t)
 	g := newRig(t, Config{})
-	g.start(Spec{Argv: []string{"true"}, Dir: "/", User: "65534", Sandbox: Sandbox{NoNewPrivs: true}, Hooks: &Hooks{
+	g.start(Spec{Argv: []string{"true"}, Dir: "/", User: "65534", NoNewPrivs: true, Hooks: &Hooks{
 		BeforeStart: shellHooks("echo $(id -u; grep NoNewPrivs /proc/self/status); exit 1"),
 	}})
 	if e := g.wait("c", Failed); !strings.HasSuffix(e.Err, `"65534 NoNewPrivs: 1"`) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -209,11 +210,9 @@ func (g *rig) wait(key string, kinds ...EventKind) Event {
 		if e.Key != key {
 			continue
 		}
-		for _, kind := range kinds {
-			if e.Kind == kind {
-				g.seen = append(g.seen[:i], g.seen[i+1:]...)
-				return e
-			}
+		if slices.Contains(kinds, e.Kind) {
+			g.seen = append(g.seen[:i], g.seen[i+1:]...)
+			return e
 		}
 		if e.Kind == Exited || e.Kind == Failed {
 			g.Fatalf("waiting for %s: %s", kinds, e)

@@ -57,7 +57,7 @@ type note struct {
 // encodeNote returns the note for the current state of p. Under mu.
 func (p *proc) encodeNote() []byte {
 	n := note{
-		Ending:     wire.Ending{Name: p.name, StopSig: p.stop.signal, Grace: p.stop.grace, StopAt: p.stop.signalledAt},
+		Name: p.name, StopSig: p.stop.signal, Grace: p.stop.grace, StopAt: p.stop.signalledAt,
 		Memo:       p.memo,
 		MinUp:      p.start.minUptime,
 		Started:    p.hasReached(phaseStarted),

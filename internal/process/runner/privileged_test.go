@@ -19,7 +19,7 @@ func TestPrivilegedHookAloneRunsAsTheNode(t *testing.T) {
 	who := mark("$(id -un) $(grep NoNewPrivs /proc/self/status | cut -f 2)")
 	hooks := shellHooks(who, who)
 	hooks[0].Privileged = true
-	g.start(Spec{Dir: s.dir, Argv: hooks[1].Argv, User: "nobody", Sandbox: Sandbox{NoNewPrivs: true}, Hooks: &Hooks{BeforeStart: hooks}})
+	g.start(Spec{Dir: s.dir, Argv: hooks[1].Argv, User: "nobody", NoNewPrivs: true, Hooks: &Hooks{BeforeStart: hooks}})
 	s.reach("root 0 nobody 1 nobody 1")
 }
 

@@ -18,7 +18,7 @@ func TestProgramThatIgnoresItsPort(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer lis.Close()
-	r, p := new(Runner), &proc{processIDs: processIDs{pid: os.Getpid()}}
+	r, p := new(Runner), &proc{pid: os.Getpid()}
 	if err := r.waitForListeners(t.Context(), p, []sockets.Port{{Network: "tcp", Number: lis.Addr().(*net.TCPAddr).Port}}); err != nil {
 		t.Error(err)
 	}
@@ -31,7 +31,7 @@ func TestProgramThatIgnoresItsPort(t *testing.T) {
 
 func TestLongWaitForPortIsExplained(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, p := new(Runner), &proc{processIDs: processIDs{pid: os.Getpid()}}
+		r, p := new(Runner), &proc{pid: os.Getpid()}
 		startupFailure := func() string {
 			synctest.Wait()
 			r.mu.Lock()

@@ -89,7 +89,7 @@ func TestStopSignalKill(t *testing.T) {
 func pids(t *testing.T, text string) []int {
 	t.Helper()
 	var list []int
-	for _, f := range strings.Fields(text) {
+	for f := range strings.FieldsSeq(text) {
 		n, err := strconv.Atoi(f)
 		if err != nil {
 			t.Fatal(err)

@@ -32,10 +32,10 @@ func TestCapabilities(t *testing.T) {
 		spec Spec
 		want string
 	}{
-		{"as root", Spec{Sandbox: Sandbox{Capabilities: bind}}, "0000000000000400"},
-		{"as another user", Spec{User: "nobody", Sandbox: Sandbox{Capabilities: bind}}, "0000000000000400"},
-		{"none as root", Spec{Sandbox: Sandbox{Capabilities: none}}, "0000000000000000"},
-		{"none as another user", Spec{User: "nobody", Sandbox: Sandbox{Capabilities: none}}, "0000000000000000"},
+		{"as root", Spec{Capabilities: bind}, "0000000000000400"},
+		{"as another user", Spec{User: "nobody", Capabilities: bind}, "0000000000000400"},
+		{"none as root", Spec{Capabilities: none}, "0000000000000000"},
+		{"none as another user", Spec{User: "nobody", Capabilities: none}, "0000000000000000"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, set := range []string{"CapPrm", "CapEff", "CapBnd"} {
@@ -45,7 +45,7 @@ func TestCapabilities(t *testing.T) {
 			}
 		})
 	}
-	if got := g.status(Spec{Sandbox: Sandbox{NoNewPrivs: true}}, "NoNewPrivs"); got != "1" {
+	if got := g.status(Spec{NoNewPrivs: true}, "NoNewPrivs"); got != "1" {
 		t.Errorf("NoNewPrivs is %q", got)
 	}
 	if got := g.status(Spec{}, "NoNewPrivs"); got != "0" {
@@ -67,7 +67,7 @@ func TestWrites(t *testing.T) {
 	}
 	script := `cat out/kept; echo x >/dev/null && echo null; echo y >in/new && mkdir in/sub && rm in/new && echo in
 echo z >out/new; echo z >>out/kept; rm -f out/kept; mkdir out/sub; mv out/kept in/; true`
-	got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Sandbox: Sandbox{Writes: &Only{List: []string{"in"}}}})
+	got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Writes: &Only{List: []string{"in"}}})
 	if got != "kept\nnull\nin\n" {
 		t.Errorf("it says %q", got)
 	}
@@ -84,7 +84,7 @@ func TestWritesOfAFile(t *testing.T) {
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "log"), "old\n", 0o644)
 	script := `echo new >log && cat log; echo x >other; rm -f log; true`
-	if got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Sandbox: Sandbox{Writes: &Only{List: []string{"log"}}}}); got != "new\n" {
+	if got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Writes: &Only{List: []string{"log"}}}); got != "new\n" {
 		t.Errorf("it says %q", got)
 	}
 	left, err := os.ReadDir(dir)
@@ -106,7 +106,7 @@ func TestHelperFailures(t *testing.T) {
 		want  string
 		unfit bool
 	}{
-		{"exec", Spec{Argv: []string{empty}, Sandbox: Sandbox{Writes: &Only{}}}, isEmpty, true},
+		{"exec", Spec{Argv: []string{empty}, Writes: &Only{}}, isEmpty, true},
 		{"as", Spec{Argv: []string{empty}, Limits: map[string]Limit{"as": {64 << 20, 64 << 20}}}, isEmpty, true},
 		{"data", Spec{Argv: []string{empty}, Limits: map[string]Limit{"data": {8 << 20, 8 << 20}}}, isEmpty, true},
 		{"nproc", Spec{Argv: []string{empty}, Limits: map[string]Limit{"nproc": {1, 1}}}, isEmpty, true},
@@ -115,7 +115,7 @@ func TestHelperFailures(t *testing.T) {
 			`cannot start "true": cannot set its nofile limit: operation not permitted`, false,
 		},
 		{
-			"rule", Spec{Argv: []string{"true"}, Limits: map[string]Limit{"nofile": {5, 5}}, Sandbox: Sandbox{Writes: &Only{}}},
+			"rule", Spec{Argv: []string{"true"}, Limits: map[string]Limit{"nofile": {5, 5}}, Writes: &Only{}},
 			`cannot start "true": cannot restrict what it may do: populating ruleset for "/dev/null" with access {write_file`, true,
 		},
 	} {

@@ -78,7 +78,7 @@ func (c *Controller) PrepareContainer(path string, container *tree.Container) bo
 		n.requests[path] = request
 	}
 	request.last = time.Now()
-	request.Container = netmap.Container{Instance: netmap.Instance{Path: path}, Hosts: container.Hosts, OnMachine: container.HostNetwork}
+	request.Container = netmap.Container{Path: path, Hosts: container.Hosts, OnMachine: container.HostNetwork}
 	if c.isPrepared(request) {
 		return true
 	}

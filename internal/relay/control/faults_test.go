@@ -19,11 +19,11 @@ func TestClosedPort(t *testing.T) {
 	defer listener.Close()
 	ports := []tree.Port{{Name: "dns", Listen: 1, Protocol: tree.ProtocolUDP}, {Name: "http", Listen: listener.Addr().(*net.TCPAddr).Port}}
 	c := New(Config{})
-	c.runs["shop/db"] = &run{Run: relay.Run{Ports: []tree.Port{{Name: "sql"}}, Up: true}}
+	c.runs["shop/db"] = &run{Ports: []tree.Port{{Name: "sql"}}, Up: true}
 	if c.ClosedPort("shop/db") == "" || c.HasListened("shop/db") {
 		t.Error("a child that never had a listener counts as listening")
 	}
-	c.runs["shop/web"] = &run{Run: relay.Run{Ports: ports, Up: true}}
+	c.runs["shop/web"] = &run{Ports: ports, Up: true}
 	poll.Until(t, "the listening port to count as open", func() bool { return c.ClosedPort("shop/web") == "" })
 	c.runs["shop/web"].Ports = append(ports, tree.Port{Name: "admin"}) // nothing can listen on port 0
 	if got := c.ClosedPort("shop/web"); got != "admin (0/tcp)" {

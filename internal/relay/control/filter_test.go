@@ -53,7 +53,7 @@ func (c filterTest) adoptWeb(ports ...tree.Port) {
 }
 
 func (c filterTest) declare(path string, port tree.Port, closesListen bool) {
-	list := []link.Address{{Address: tree.Address{Path: path, Port: port}, ClosesListen: closesListen}}
+	list := []link.Address{{Path: path, Port: port, ClosesListen: closesListen}}
 	c.Learn(&link.Down{Ports: &link.PortsDown{Addresses: &link.Addresses{Sum: fmt.Sprint(list), List: list}}})
 	c.updateFilter()
 }

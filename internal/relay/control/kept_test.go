@@ -7,7 +7,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/tree"
 )
 
 func TestOnlyKeptContainersOfLostNodeAreUsed(t *testing.T) {
@@ -18,7 +17,7 @@ func TestOnlyKeptContainersOfLostNodeAreUsed(t *testing.T) {
 		Mesh:      &netmap.Mesh{Blocks: map[string]netip.Prefix{"n2": netip.MustParsePrefix("10.208.4.0/22")}},
 		Neighbors: map[string]*netmap.Neighbor{"n2": {Instances: []netmap.Instance{db, web}}},
 	}
-	c.known.Absent = &link.Absent{Lost: []string{"n2"}, Kept: []link.Backend{{Backend: tree.Backend{Path: db.Path, Node: "n2"}}}}
+	c.known.Absent = &link.Absent{Lost: []string{"n2"}, Kept: []link.Backend{{Path: db.Path, Node: "n2"}}}
 	db.Ready = false
 	news, ended := c.usableNetwork()
 	if _, used := news.Reachable(); !slices.Equal(used, []netmap.Instance{db}) || !slices.Equal(ended, []netip.Addr{web.Addr}) {

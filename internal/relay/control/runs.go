@@ -49,7 +49,7 @@ func (c *Controller) Open(ref tree.Ref, p *tree.Program, token fence.Token) (tre
 	if err != nil || len(p.Ports) == 0 {
 		return values, nil, "", err
 	}
-	x := &run{Run: relay.Run{Ref: ref, Fence: token, Ports: slices.Clone(p.Ports), Checked: p.Probe != nil || p.Readiness != nil}}
+	x := &run{Ref: ref, Fence: token, Ports: slices.Clone(p.Ports), Checked: p.Probe != nil || p.Readiness != nil}
 	if machine, can := c.cfg.Machine.(relayext.NetworkFinder); can && p.HasOwnNetwork() {
 		x.Netns = machine.NetworkOf(ref)
 	}

@@ -21,9 +21,9 @@ func (containerMachine) Serves(tree.Ref) bool          { return true }
 
 var (
 	databasePorts = &link.PortsDown{Addresses: &link.Addresses{Sum: "sum", List: []link.Address{
-		{Address: tree.Address{Path: "shop/db", Port: tree.Port{Name: "sql", At: 15432, Inside: 5432}}},
+		{Path: "shop/db", Name: "sql", At: 15432, Inside: 5432},
 	}}}
-	containerOrders = []link.Order{{Order: tree.Order{Program: &tree.Program{Container: new(tree.Container)}}}}
+	containerOrders = []link.Order{{Program: &tree.Program{Container: new(tree.Container)}}}
 )
 
 func TestContainersGetServiceAddresses(t *testing.T) {

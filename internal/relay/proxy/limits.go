@@ -132,7 +132,7 @@ func (l *limits) countTooManyHeaders() {
 
 // NoteRefusedAtGate records that this node has refused a request that another node has forwarded to an address.
 func (s *Server) NoteRefusedAtGate(address string) {
-	s.limits.recordBlame(site.LimitForwarded, share.Blame{Holder: share.Holder{Site: address}})
+	s.limits.recordBlame(site.LimitForwarded, share.Blame{Site: address})
 }
 
 func (l *limits) buildReport(sites *siteTable, now time.Time) map[site.Limit]site.LimitReport {

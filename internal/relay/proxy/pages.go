@@ -50,7 +50,7 @@ func (t pageTable) getOrAddPage(id site.Page) *pageTraffic {
 		p = t.findRarePage()
 		delete(t, p.Page)
 	}
-	*p = pageTraffic{PageTraffic: site.PageTraffic{Page: id}}
+	*p = pageTraffic{Page: id}
 	t[id] = p
 	return p
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/reach"
-	"github.com/selfware/selfware/tree"
 )
 
 func TestStories(t *testing.T) {
@@ -65,7 +64,7 @@ func TestNext(t *testing.T) {
 	table, rng := make(Table), rand.New(rand.NewPCG(1, 0))
 	var route []link.Backend
 	for _, path := range []string{"avoided", "busy", "a", "b"} {
-		route = append(route, link.Backend{Backend: tree.Backend{Path: path}})
+		route = append(route, link.Backend{Path: path})
 	}
 	table.Avoid("avoided", 10)
 	table.Count("busy", 1)

@@ -27,7 +27,7 @@ func TestSocketInRouterKeepsItsQueue(t *testing.T) {
 			t.Fatalf("cannot %s: %v", step, err)
 		}
 	}
-	loopback := &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: 1}}
+	loopback := &netlink.Device{Index: 1}
 	require("enable loopback", netns.Within(router, func() error { return netlink.LinkSetUp(loopback) }))
 	n, addr := newNetwork(), netip.AddrPortFrom(localhost, 5432)
 	n.router.namespace = router

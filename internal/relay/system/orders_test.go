@@ -96,10 +96,10 @@ func (n *realNode) startRelay(nw *network) *realRelay {
 func (n *realNode) update(r *realRelay) {
 	n.Helper()
 	n.updates++
-	addresses := &link.Addresses{Sum: fmt.Sprint(n.updates), List: []link.Address{{Address: tree.Address{Path: "shop/web", Port: n.port}, Wanted: n.running}}}
+	addresses := &link.Addresses{Sum: fmt.Sprint(n.updates), List: []link.Address{{Path: "shop/web", Port: n.port, Wanted: n.running}}}
 	runs := new(relay.Runs)
 	if n.running {
-		runs.List = []relay.Run{{Ref: tree.Ref{Path: "shop/web", Epoch: n.epoch}, Ports: []tree.Port{n.port}, Up: true}}
+		runs.List = []relay.Run{{Path: "shop/web", Epoch: n.epoch, Ports: []tree.Port{n.port}, Up: true}}
 	}
 	err := r.agent.Write(relay.Update{Ports: link.PortsDown{Addresses: addresses}, Runs: runs})
 	var report relay.Report

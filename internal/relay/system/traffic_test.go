@@ -17,7 +17,7 @@ import (
 func (n *realNode) sendRuns(done func(relay.Report) bool, runs ...relay.Run) (report relay.Report) {
 	n.Helper()
 	n.updates++
-	addresses := &link.Addresses{Sum: fmt.Sprint(n.updates), List: []link.Address{{Address: tree.Address{Path: "shop/web", Port: n.port}, Wanted: true}}}
+	addresses := &link.Addresses{Sum: fmt.Sprint(n.updates), List: []link.Address{{Path: "shop/web", Port: n.port, Wanted: true}}}
 	err := n.relay.agent.Write(relay.Update{Ports: link.PortsDown{Addresses: addresses}, Runs: &relay.Runs{List: runs}})
 	for err == nil && (report.Sum != addresses.Sum || !done(report)) {
 		report = relay.Report{}
@@ -37,8 +37,8 @@ func TestUDPClientLeavesAnInstanceThatIsNotReady(t *testing.T) {
 	defer second.Close()
 	setReady := func(first bool) {
 		n.sendRuns(func(relay.Report) bool { return true },
-			relay.Run{Ref: tree.Ref{Path: "shop/web/1", Epoch: 1}, Ports: []tree.Port{n.port}, Checked: true, Up: first},
-			relay.Run{Ref: tree.Ref{Path: "shop/web/2", Epoch: 1}, Ports: []tree.Port{other}, Checked: true, Up: !first})
+			relay.Run{Path: "shop/web/1", Epoch: 1, Ports: []tree.Port{n.port}, Checked: true, Up: first},
+			relay.Run{Path: "shop/web/2", Epoch: 1, Ports: []tree.Port{other}, Checked: true, Up: !first})
 	}
 	setReady(true)
 	n.eventually(n.tryUDP, nil)
@@ -59,7 +59,7 @@ func TestPublishedPortOfAProgramOnIPv6IsReported(t *testing.T) {
 		t.Skip("this machine has no IPv6: ", err)
 	}
 	defer lis.Close()
-	run := relay.Run{Ref: tree.Ref{Path: "shop/web", Epoch: 1}, Ports: []tree.Port{n.port}, Up: true}
+	run := relay.Run{Path: "shop/web", Epoch: 1, Ports: []tree.Port{n.port}, Up: true}
 	report := n.sendRuns(func(r relay.Report) bool { return len(r.Faults) > 0 }, run)
 	if f := report.Faults[0]; !f.Published || !strings.HasPrefix(f.Why, "shop/web listens only on ::1") {
 		t.Errorf("got %+v", f)

@@ -43,7 +43,7 @@ type member struct {
 // parseMembers reads words of the forms folder/, file=content, symlink->target, hardlink=>target and pipe|.
 func parseMembers(words string) (all []member) {
 	for word := range strings.FieldsSeq(words) {
-		m := member{Header: tar.Header{Mode: 0o755}}
+		m := member{Mode: 0o755}
 		switch {
 		case strings.Contains(word, "->"):
 			m.Typeflag = tar.TypeSymlink

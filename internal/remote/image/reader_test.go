@@ -131,7 +131,7 @@ func TestIndexIsResolvedOnce(t *testing.T) {
 	entry := func(platform string) mutate.IndexAddendum {
 		p, err := v1.ParsePlatform(platform)
 		check(t, err)
-		return mutate.IndexAddendum{Add: newImage(t, platform, v1.Config{}, newLayer(t, "is="+platform)), Descriptor: v1.Descriptor{Platform: p}}
+		return mutate.IndexAddendum{Add: newImage(t, platform, v1.Config{}, newLayer(t, "is="+platform)), Platform: p}
 	}
 	nested := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: entry("linux/riscv64").Add})
 	text := registry.push(t, "app:1", mutate.AppendManifests(empty.Index, entry("windows/amd64"), entry("unknown/unknown"),

@@ -26,7 +26,7 @@ func namedEntry(content mutate.Appendable, names ...string) mutate.IndexAddendum
 	for i, name := range names {
 		annotations[[]string{"org.opencontainers.image.ref.name", "io.containerd.image.name"}[i]] = name
 	}
-	return mutate.IndexAddendum{Add: content, Descriptor: v1.Descriptor{Annotations: annotations}}
+	return mutate.IndexAddendum{Add: content, Annotations: annotations}
 }
 
 // writeLayout writes the layout NAME and the archive NAME.tar.

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/selfware/selfware/api/client"
 )
 
 const loginOfVersion04 = `{"cluster": "c-1", "addresses": ["a", "b", "c"], "ca": "old", "credential": "swc1-x", "name": "ann", "role": "admin"}`
@@ -35,7 +33,7 @@ func mustLoad(t *testing.T, name string) *Login {
 }
 
 func newLogin(id, name string) *Login {
-	return &Login{Account: client.Account{Cluster: id, Credential: "swc1-y"}, ClusterName: name}
+	return &Login{Cluster: id, Credential: "swc1-y", ClusterName: name}
 }
 
 func TestUsingALoginDoesNotMakeItCurrent(t *testing.T) {

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/remote/logins"
 )
@@ -51,7 +50,7 @@ func TestAddRefusesBeforeAnyChange(t *testing.T) {
 		"another cluster, c-2":       func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(2); f.machines[1].node.Cluster = "c-2" },
 		"another cluster, with web1": func(f *fakeCluster, o *AddOptions) { f.setUpByHand(2); o.Hosts = o.Hosts[1:] },
 		"another cluster, prod": func(f *fakeCluster, o *AddOptions) {
-			o.SavedLogins = []logins.File{{Login: &logins.Login{Account: client.Account{Cluster: f.setUpByHand(1).ID}, ClusterName: "prod"}}}
+			o.SavedLogins = []logins.File{{Login: &logins.Login{Cluster: f.setUpByHand(1).ID, ClusterName: "prod"}}}
 		},
 		"cannot reach a running node": func(f *fakeCluster, _ *AddOptions) {
 			f.setUpByHand(1)

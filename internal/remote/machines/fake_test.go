@@ -121,7 +121,7 @@ func (f *fakeCluster) wantChanges(want string) {
 }
 
 func parseHosts(names string) (hosts []ssh.Host) {
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		host, _ := ssh.Parse(name)
 		hosts = append(hosts, host)
 	}

@@ -122,7 +122,7 @@ func TestInspectScriptKeepsDRBDForLaterKernels(t *testing.T) {
 		for _, name := range []string{"proc/meminfo", "run/systemd/system/unit", "boot/vmlinuz-6.8.0-9-" + c.flavor, "boot/vmlinuz-6.8.0-10-" + c.flavor} {
 			writeFile(t, r.dir, name, "")
 		}
-		for _, name := range strings.Fields(c.installed) {
+		for name := range strings.FieldsSeq(c.installed) {
 			writeFile(t, r.dir, "linux-"+name, "")
 		}
 		writeFile(t, r.dir, "etc/os-release", "NAME=Ubuntu ID=ubuntu")

@@ -27,7 +27,7 @@ func file(name, content string) testEntry {
 }
 
 func entryOfType(flag byte, name, target string) testEntry {
-	return testEntry{Header: tar.Header{Name: name, Typeflag: flag, Linkname: target}}
+	return testEntry{Name: name, Typeflag: flag, Linkname: target}
 }
 
 func dir(name string) testEntry              { return entryOfType(tar.TypeDir, name, "") }
@@ -86,7 +86,7 @@ const appTarBzip2 = "QlpoOTFBWSZTWQaNov4AAKP7gMmACABoAP+AAqJ6JV4ABAggAJIMqaaNAGh
 func TestArchiveHasTheDigestOfItsFolder(t *testing.T) {
 	want := mustOpenPath(t, makeFolder(t, map[string]string{"app/api": "#!", "app/lib/a": "a", "app/current": "-> lib"}), Options{}).Manifest.Digest()
 	entries := []testEntry{dir("./"), dir("./app/"), file("./app/lib/a", "a"), symlink("app/current", "lib"), file("app/api", "#!"), file("app/.git/HEAD", "x"), dir("app/lib/")}
-	comment := testEntry{Header: tar.Header{Typeflag: tar.TypeXGlobalHeader, PAXRecords: map[string]string{"comment": "as git archive writes it"}}}
+	comment := testEntry{Typeflag: tar.TypeXGlobalHeader, PAXRecords: map[string]string{"comment": "as git archive writes it"}}
 	bzip2, err := base64.StdEncoding.DecodeString(appTarBzip2)
 	must(t, err)
 	for format, content := range map[string][]byte{
@@ -187,7 +187,7 @@ func TestLimitsOfAnArchive(t *testing.T) {
 	for i := range 20 {
 		empty, links = append(empty, file(fmt.Sprint(i), "")), append(links, hardLink(fmt.Sprint(i), "a"))
 	}
-	header := makeTar(t, testEntry{Header: tar.Header{Name: "a", PAXRecords: map[string]string{"comment": strings.Repeat("a", 400)}}})[:2*tarBlockSize]
+	header := makeTar(t, testEntry{Name: "a", PAXRecords: map[string]string{"comment": strings.Repeat("a", 400)}})[:2*tarBlockSize]
 	lowRatio := func(l *limits) { l.minExpansion = 1 << 20 }
 	for _, c := range []struct {
 		content []byte

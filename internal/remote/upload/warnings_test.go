@@ -71,7 +71,7 @@ func TestWarningsAboutPrograms(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		file := &treeFile{File: File{Path: path}, spec: parsed, uses: appendUses(nil, "shop", parsed.Children)}
+		file := &treeFile{Path: path, spec: parsed, uses: appendUses(nil, "shop", parsed.Children)}
 		file.cluster = fileapi.TreeFiles{Architectures: map[string]string{"n1": "amd64", "n2": "arm64"}}
 		local := LocalWarnings(t.Context(), path, parsed)
 		var got []string

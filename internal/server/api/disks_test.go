@@ -15,7 +15,7 @@ func TestFullDisksOfAllNodesAreProblems(t *testing.T) {
 		c.Usage = func() *usage.Sample { return new(usage.Sample) }
 		c.Disks = func() diskreport.NodeDisks {
 			consumers := []diskreport.Consumer{{Kind: diskreport.Volume, Name: "shop/data", Amount: 9}}
-			return diskreport.NodeDisks{Full: []diskreport.Disk{{Fill: diskreport.Fill{Used: 9, Size: 9}, StoreOnly: true, Consumers: consumers}}}
+			return diskreport.NodeDisks{Full: []diskreport.Disk{{Used: 9, Size: 9, StoreOnly: true, Consumers: consumers}}}
 		}
 	})
 	if page := w.nodes[0].scrape("/v1/usage", `"n2"`); strings.Contains(page, "shop/data") {

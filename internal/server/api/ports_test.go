@@ -16,7 +16,6 @@ import (
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/server/api"
-	"github.com/selfware/selfware/tree"
 )
 
 // fakeRelay listens for shop/web:http alone.
@@ -25,8 +24,8 @@ type fakeRelay struct{ net.Listener }
 func (r fakeRelay) Addresses() []link.Address {
 	at := r.Addr().(*net.TCPAddr).Port
 	return []link.Address{
-		{Wanted: true, Address: tree.Address{Path: "shop/web", Port: tree.Port{Name: "admin", At: at}}},
-		{Wanted: true, Address: tree.Address{Path: "shop/web", Port: tree.Port{Name: "http", At: at, Publish: 80}}},
+		{Wanted: true, Path: "shop/web", Name: "admin", At: at},
+		{Wanted: true, Path: "shop/web", Name: "http", At: at, Publish: 80},
 	}
 }
 

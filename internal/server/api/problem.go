@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 
@@ -74,12 +75,10 @@ func (s *Server) toProblemFor(onlyTree string, err error) *apitype.Problem {
 
 // toProblemWithDefault is like toProblem, but uses defaultCode for unknown errors.
 func (s *Server) toProblemWithDefault(err error, defaultCode string) *apitype.Problem {
-	var p *apitype.Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*apitype.Problem](err); ok {
 		return p
 	}
-	var mistakes spec.Errors
-	if errors.As(err, &mistakes) {
+	if mistakes, ok := errors.AsType[spec.Errors](err); ok {
 		return invalidFileProblem(mistakes)
 	}
 	text := s.currentNodeNames().replaceIDs(err.Error())
@@ -118,9 +117,7 @@ func badRequest(format string, args ...any) *apitype.Problem {
 
 // writeProblem writes an error without huma.
 func writeProblem(w http.ResponseWriter, p *apitype.Problem) {
-	for name, values := range p.GetHeaders() {
-		w.Header()[name] = values
-	}
+	maps.Copy(w.Header(), p.GetHeaders())
 	w.Header().Set("Content-Type", p.ContentType(""))
 	if p.Code == apitype.CodeBusy {
 		w.Header().Set("Retry-After", "1")

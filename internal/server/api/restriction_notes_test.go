@@ -9,10 +9,10 @@ import (
 )
 
 func TestOpenedURLsAreNamed(t *testing.T) {
-	root := site.Route{URL: site.URL{Secure: true, Host: "shop.test"}}
+	root := site.Route{Secure: true, Host: "shop.test"}
 	admin := site.URL{Secure: true, Host: "shop.test", Path: "/admin"}
 	withPassword, withAllow := site.Route{URL: admin, BasicAuth: "shop/users"}, site.Route{URL: admin, Allow: []string{"10.0.0.1"}}
-	plain := site.Route{URL: site.URL{Host: "shop.test"}, BasicAuth: "shop/users"}
+	plain := site.Route{Host: "shop.test", BasicAuth: "shop/users"}
 	for _, c := range []struct {
 		current, next []site.Route
 		want          string

@@ -68,7 +68,7 @@ func TestTokensTakeNoRequestsFromOtherTrees(t *testing.T) {
 func TestShareOfHosts(t *testing.T) {
 	var wanted []site.Route
 	for i := range maxScopedHosts + 1 {
-		wanted = append(wanted, site.Route{URL: site.URL{Host: fmt.Sprintf("h%d.test", i)}, Address: "shop/web:http"})
+		wanted = append(wanted, site.Route{Host: fmt.Sprintf("h%d.test", i), Address: "shop/web:http"})
 	}
 	rights, granted := access.Rights{Role: access.Admin, Tree: "shop"}, access.Grant{Hosts: []string{"*.test"}}
 	if err := refuseNewRoutes(rights, granted, wanted[1:], nil); err != nil {

@@ -55,7 +55,7 @@ func scaleToWidth(part, whole time.Duration, width float64) float64 {
 func (c *chart) findOrAddLane(name string, url func(string) string) *lane {
 	i := slices.IndexFunc(c.Lanes, func(l lane) bool { return l.Text == name })
 	if i < 0 {
-		i, c.Lanes = len(c.Lanes), append(c.Lanes, lane{link: link{Text: name, URL: url(name)}})
+		i, c.Lanes = len(c.Lanes), append(c.Lanes, lane{Text: name, URL: url(name)})
 	}
 	return &c.Lanes[i]
 }

@@ -113,7 +113,7 @@ func (p *page) buildStrips(t *core.Tree, top core.Outline, byNode bool) (stripTa
 		}
 		if last < 0 || rows[last].Text != name {
 			if _, known := at[name]; !known {
-				at[name], rows = len(rows), append(rows, strip{link: link{Text: name}, Shape: shapeUp})
+				at[name], rows = len(rows), append(rows, strip{Text: name, Shape: shapeUp})
 			}
 			last = at[name]
 		}

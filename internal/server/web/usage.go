@@ -186,7 +186,7 @@ func (s *chartSubject) newCharts(oldest, now time.Time) (c usageCharts, x func(t
 	}
 	from := now.Add(-length)
 	x = func(at time.Time) float64 { return scaleToWidth(at.Sub(from), length, 100) }
-	c = usageCharts{chart: chart{Ticks: axisTicks(from, now, 100), Lanes: make([]lane, 2)}}
+	c = usageCharts{Ticks: axisTicks(from, now, 100), Lanes: make([]lane, 2)}
 	c.Ticks = slices.DeleteFunc(c.Ticks, func(t tick) bool { return t.X > 78 }) // leaves room for the label "now"
 	slices.SortStableFunc(s.events, func(a, b chartEvent) int { return a.at.Compare(b.at) })
 	for _, e := range s.events {

@@ -26,12 +26,12 @@ func OfProcess(pid int) (p Process, ok bool) { return new(fileReader).readProces
 
 func (f *fileReader) readProcess(pid string) (Process, bool) {
 	text := f.readFile("/proc/" + pid + "/stat")
-	name := bytes.LastIndexByte(text, ')') // a name may have spaces and parentheses
-	if name < 0 {
+	_, afterName, found := bytes.CutLast(text, []byte(")")) // a name may have spaces and parentheses
+	if !found {
 		return Process{}, false
 	}
 	var field [25]int64 // numbered as in proc_pid_stat(5)
-	parseNumbers(text[name+1:], field[3:])
+	parseNumbers(afterName, field[3:])
 	return Process{
 		group: int(field[5]), CPUSeconds: float64(field[14]+field[15]) / ticksPerSecond, reaped: float64(field[16]+field[17]) / ticksPerSecond,
 		Threads: int(field[20]), Virtual: field[23], Resident: field[24] * pageSize,

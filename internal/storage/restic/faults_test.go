@@ -72,7 +72,7 @@ func TestHungResticIsEnded(t *testing.T) {
 func TestFlagsAndLoginArePassed(t *testing.T) {
 	installFakeProgram(t, "restic", `printf '%s|' "$RESTIC_REPOSITORY" "$@"`)
 	env := []string{`RESTIC_FLAGS=-o a='b c' --limit-upload 9`, "RESTIC_REST_USERNAME=ann", "RESTIC_REST_PASSWORD=a/b"}
-	out, err := Client{Repository: plan.Repository{Address: "rest:http://localhost/", Env: env}}.run(t.Context(), forgetCall())
+	out, err := Client{Address: "rest:http://localhost/", Env: env}.run(t.Context(), forgetCall())
 	if got := string(out.stdout); got != "rest:http://ann:a%2Fb@localhost/|forget|-o|a=b c|--limit-upload|9|--quiet|" {
 		t.Errorf("got %s (%v)", got, err)
 	}

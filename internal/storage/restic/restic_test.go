@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/tree"
 )
@@ -77,7 +76,7 @@ func installFakeProgram(t *testing.T, name, script string) {
 
 func TestErrorsHaveNoSecrets(t *testing.T) {
 	installFakeProgram(t, "restic", `echo "retrying" >&2; echo "Fatal: $RESTIC_REPOSITORY refuses $KEY" >&2; exit 1`)
-	c := Client{Repository: plan.Repository{Address: "rest:https://ann:hunter2@example.com/x", SecretEnv: [][]byte{[]byte("KEY=swordfish")}}}
+	c := Client{Address: "rest:https://ann:hunter2@example.com/x", SecretEnv: [][]byte{[]byte("KEY=swordfish")}}
 	_, err := c.List(t.Context(), "shop")
 	if err == nil || !strings.HasSuffix(err.Error(), "example.com/x refuses (secret)") || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("got %v", err)
@@ -172,7 +171,7 @@ func TestRepeatedIDIsAnotherVolume(t *testing.T) {
 func TestSettingsHideNoSnapshot(t *testing.T) {
 	listed := `[{"id": "` + strings.Repeat("a", 64) + `", "tags": ["` + strings.ReplaceAll(snapshotAt(0, "c-7").tags(), ",", `", "`) + `", "volume", "volume=db"]}]`
 	installFakeProgram(t, "restic", `if [ -n "$RESTIC_HOST$RESTIC_IGNORE_INODE" ]; then echo []; else echo '`+listed+`'; fi`)
-	c := Client{Repository: plan.Repository{Env: []string{"RESTIC_IGNORE_INODE=true"}, SecretEnv: [][]byte{[]byte("RESTIC_HOST=shop")}}}
+	c := Client{Env: []string{"RESTIC_IGNORE_INODE=true"}, SecretEnv: [][]byte{[]byte("RESTIC_HOST=shop")}}
 	if backups, err := c.List(t.Context(), "shop"); err != nil || len(backups) != 1 {
 		t.Errorf("the list is %v (%v)", backups, err)
 	}

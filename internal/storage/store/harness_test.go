@@ -64,7 +64,7 @@ func inCluster(t *testing.T, names string, test func(t *testing.T, c *testCluste
 	synctest.Test(t, func(t *testing.T) {
 		c := &testCluster{t: t, nodes: make(map[string]*testNode)}
 		var nodes []*testNode
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			n := &testNode{c: c, name: name, dir: filepath.Join(removableDir(t), "store")}
 			n.room.Store(1 << 40)
 			n.client = n.clientAs("leader")

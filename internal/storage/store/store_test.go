@@ -64,7 +64,7 @@ func TestOlderAndBadPlansAreIgnored(t *testing.T) {
 		current := plan.Plan{Version: plan.Version{Term: 2, Seq: 1}, Folders: []plan.Wanted{newFolder(t, "shop", "a").from()}}
 		first, err := n[0].client.SendPlan(t.Context(), current)
 		check(t, err)
-		_, err = n[0].client.SendPlan(t.Context(), plan.Plan{Version: plan.Version{Term: 3}, Folders: []plan.Wanted{{Folder: plan.Folder{Tree: ".."}}}})
+		_, err = n[0].client.SendPlan(t.Context(), plan.Plan{Version: plan.Version{Term: 3}, Folders: []plan.Wanted{{Tree: ".."}}})
 		wantError(t, err, ErrBadInput, "not the name of a tree")
 		for _, p := range []plan.Plan{{Version: plan.Version{Term: 1, Seq: 9}}, current} {
 			report, err := n[0].client.SendPlan(t.Context(), p)

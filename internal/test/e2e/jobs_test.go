@@ -92,7 +92,7 @@ func (c *cluster) oneProcessEach(at *lab.Node, file string) {
 	if err != nil {
 		c.T.Fatal(err)
 	}
-	for _, epoch := range strings.Fields(string(text)) {
+	for epoch := range strings.FieldsSeq(string(text)) {
 		if due := dues[epoch]; due.IsZero() || used[due] {
 			c.T.Errorf("the process with epoch %s has no due time of its own: %+v", epoch, why.Child.Job.Runs)
 		}

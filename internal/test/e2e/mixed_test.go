@@ -43,9 +43,9 @@ func TestMixedCluster(t *testing.T) {
 	programs := make(map[string]*node.Node)
 	for i, name := range []string{"p1", "p2"} {
 		n, err := node.Start(t.Context(), node.Embed{
-			Dir:     filepath.Join(t.TempDir(), name),
-			Options: node.Options{Name: name, Profile: "lan", Bind: c.Block.IP(11 + i)},
-			Join:    c.Nodes[0].IP, Token: token, Functions: functions,
+			Dir:  filepath.Join(t.TempDir(), name),
+			Name: name, Profile: "lan", Bind: c.Block.IP(11 + i),
+			Join: c.Nodes[0].IP, Token: token, Functions: functions,
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -467,8 +467,8 @@ func (k *keyer) value(v reflect.Value) {
 			k.value(v.Elem())
 		}
 	case reflect.Struct:
-		for i := range v.NumField() {
-			k.value(v.Field(i))
+		for _, field := range v.Fields() {
+			k.value(field)
 		}
 	case reflect.Map:
 		k.text(fmt.Sprint(v.Interface())) // in the order of its keys

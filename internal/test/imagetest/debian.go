@@ -54,7 +54,7 @@ func collectPackages(t testing.TB, required, optional []string) machineFiles {
 	out, err := exec.Command("dpkg-query", append([]string{"--listfiles"}, packages...)...).Output()
 	check(t, err)
 	files := machineFiles{}
-	for _, path := range strings.Split(string(out), "\n") {
+	for path := range strings.SplitSeq(string(out), "\n") {
 		if !filepath.IsAbs(path) || leftOut.MatchString(path) {
 			continue
 		}

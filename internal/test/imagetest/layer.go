@@ -111,7 +111,7 @@ func (l layer) openPlain() (io.ReadCloser, error) {
 
 // withoutCompression returns the layer as "docker save" stores it.
 func (l layer) withoutCompression() layer {
-	return layer{layerInfo: layerInfo{Stored: l.Plain, Plain: l.Plain}, open: l.openPlain}
+	return layer{Stored: l.Plain, Plain: l.Plain, open: l.openPlain}
 }
 
 // blobMeter is a writer that finds the blobInfo of what is written to it.

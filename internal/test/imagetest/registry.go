@@ -120,7 +120,7 @@ func OtherArch() string {
 func (i Image) buildIndex(t testing.TB) v1.ImageIndex {
 	t.Helper()
 	entry := func(image Image, arch string) mutate.IndexAddendum {
-		return mutate.IndexAddendum{Add: image.buildFor(t, arch), Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: arch}}}
+		return mutate.IndexAddendum{Add: image.buildFor(t, arch), Platform: &v1.Platform{OS: "linux", Architecture: arch}}
 	}
 	other := Image{config: i.config}.With(t, Options{Files: []File{{Path: "/architecture", Data: OtherArch()}}})
 	mediaType := types.DockerManifestList

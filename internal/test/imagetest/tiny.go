@@ -62,7 +62,7 @@ var busyboxLayer = sync.OnceValues(func() (layer, error) {
 		{Path: "/root/", Mode: 0o700},
 		{Path: "/tmp/", Mode: 0o1777},
 	}
-	for _, command := range strings.Fields(string(commands)) {
+	for command := range strings.FieldsSeq(string(commands)) {
 		if command != "busybox" {
 			files = append(files, File{Path: "/bin/" + command, Link: "busybox"})
 		}

@@ -148,7 +148,7 @@ type state struct {
 // the first leader, the child assigned to A and not begun.
 func (sc *Scope) start() state {
 	s := state{
-		view: view{Epoch: 1, Owner: 0}, Term: 1, WrittenBy: nobody,
+		Epoch: 1, Owner: 0, Term: 1, WrittenBy: nobody,
 		Flight: command{Node: nobody}, Past: view{Owner: nobody},
 		Crashes: sc.Crashes, Pauses: sc.Pauses, Freezes: sc.Freezes,
 		Elections: sc.Elections, Connects: sc.Connects,

@@ -27,7 +27,7 @@ func openLaptop(t *testing.T) *laptop {
 	if keptFolder == "" {
 		home = t.TempDir()
 	}
-	l := &laptop{home: home, shell: shell{t: t, name: "laptop", argv: []string{home + "/bin/shell", "-c"}}}
+	l := &laptop{home: home, t: t, name: "laptop", argv: []string{home + "/bin/shell", "-c"}}
 	if _, err := l.try(nil, "true"); err == nil {
 		return l
 	}

@@ -32,7 +32,7 @@ func (l *laptop) bootMachines(systems ...system) (machines []*machine) {
 		argv := []string{l.argv[0], "-c", `exec ssh "$@"`, "ssh",
 			"-o", "ControlMaster=auto", "-o", "ControlPersist=yes", "-b", testAddress, "-o", "ControlPath=" + name + ".ssh",
 			"-o", "BatchMode=yes", "-o", "ConnectTimeout=60", "-o", "ServerAliveInterval=60", "-o", "LogLevel=error", "root@" + address}
-		m := &machine{shell: shell{t: l.t, name: name, argv: argv}, laptop: l, alone: len(systems) == 1}
+		m := &machine{t: l.t, name: name, argv: argv, laptop: l, alone: len(systems) == 1}
 		l.t.Cleanup(m.logAfterFailure)
 		m.powerOn()
 		machines = append(machines, m)

@@ -147,7 +147,7 @@ func numbers(file string) (list []int, err error) {
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
-	for _, word := range strings.Fields(string(text)) {
+	for word := range strings.FieldsSeq(string(text)) {
 		n, err := strconv.Atoi(word)
 		if err != nil {
 			return nil, err

@@ -3,6 +3,7 @@ package patch
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -27,9 +28,7 @@ func Write(source, dir string, patches []Patch, whole map[string]string) (overla
 			return "", err
 		}
 	}
-	for name, text := range whole {
-		texts[name] = text
-	}
+	maps.Copy(texts, whole)
 	replace := make(map[string]string)
 	for name, text := range texts {
 		changed := filepath.Join(dir, strconv.Itoa(len(replace))+"-"+filepath.Base(name))

@@ -161,7 +161,7 @@ func TestUpdateUnderFaults(t *testing.T) {
 		version := oneOf(chanceOf(seed), "v2", "v2", simproc.Bad)
 		rolls(t, seed+1, gossip.Fast, func(s *sim) {
 			r := chanceOf(seed + 100)
-			s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: ptr(fleetTree(version))})
+			s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: new(fleetTree(version))})
 			for range 4 {
 				s.waitTurns(r.between(500*time.Millisecond, 4*time.Second))
 				m := s.machines[r.IntN(3)]
@@ -183,8 +183,6 @@ func TestUpdateUnderFaults(t *testing.T) {
 		})
 	}
 }
-
-func ptr[T any](v T) *T { return &v }
 
 // waitTurns watches for a while that no more than two children have a turn.
 func (s *sim) waitTurns(d time.Duration) {

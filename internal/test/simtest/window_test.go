@@ -105,7 +105,7 @@ func (w *window) merge(d *tree.Decision) {
 
 func TestDelayedRestartWaitsForEarlierRestarts(t *testing.T) {
 	d := &tree.Decision{
-		Stamp: tree.Stamp{Time: 45 * time.Second}, Delay: 15 * time.Second,
+		Time: 45 * time.Second, Delay: 15 * time.Second,
 		Before: tree.Budget{Used: 1, Max: 2, Held: 2, Period: 20 * time.Second},
 	}
 	for earlier, wantError := range map[time.Duration]bool{39 * time.Second: false, 44 * time.Second: true, 74 * time.Second: true} {

@@ -112,8 +112,8 @@ func TestAnotherAddress(t *testing.T) {
 			m.do("systemctl stop selfware-node; ip addr del " + move[0] + "/24 dev eth0; ip addr add " + move[1] + "/24 dev eth0")
 			m.do("systemctl start --no-block selfware-node")
 			m.until("it says what to do", "journalctl -u selfware-node --since '"+c.since+"' | grep -e '--no-run --bind "+move[1]+"'")
-			lines := strings.Split(m.journal(), "\n")
-			for _, line := range lines {
+			lines := strings.SplitSeq(m.journal(), "\n")
+			for line := range lines {
 				if _, command, found := strings.Cut(line, "  selfware-node "); found {
 					m.do("systemctl stop selfware-node; selfware-node " + command + " && systemctl start selfware-node")
 					break

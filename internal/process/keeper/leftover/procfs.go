@@ -42,11 +42,11 @@ func ReadStat(pid int) (Stat, error) {
 func parseStat(line []byte) (Stat, error) {
 	// The second field is the name of the program, in parentheses. It may contain spaces and
 	// parentheses.
-	end := bytes.LastIndexByte(line, ')')
-	if end < 0 {
+	_, afterName, found := bytes.CutLast(line, []byte(")"))
+	if !found {
 		return Stat{}, fmt.Errorf("cannot read stat line %q", line)
 	}
-	f := strings.Fields(string(line[end+1:]))
+	f := strings.Fields(string(afterName))
 	if len(f) < 20 {
 		return Stat{}, fmt.Errorf("cannot read stat line %q: too short", line)
 	}

@@ -39,7 +39,7 @@ func listen(t *testing.T) (socket string, next func() string) {
 func TestJournal(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
 	socket, next := listen(t)
-	w := g.programOf("c", "stderr", Config{Since: time.Now(), Settings: Settings{To: toJournal, Socket: socket}})
+	w := g.programOf("c", "stderr", Config{Since: time.Now(), To: toJournal, Socket: socket})
 	const lines = 10_000
 	go func() {
 		w.WriteString(strings.TrimSuffix(count(1, lines), "\n"))
@@ -57,7 +57,7 @@ func TestJournal(t *testing.T) {
 func TestSyslog(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
 	socket, next := listen(t)
-	g.runOnce(Config{Settings: Settings{To: toSyslog, Socket: socket}}, strings.Repeat("€", 3000)+"\n")
+	g.runOnce(Config{To: toSyslog, Socket: socket}, strings.Repeat("€", 3000)+"\n")
 	form, total := regexp.MustCompile(`^<30>[A-Z][a-z]{2} [ \d]\d \d\d:\d\d:\d\d c: €+$`), 0
 	for range 2 {
 		got := next()
@@ -73,7 +73,7 @@ func TestSyslog(t *testing.T) {
 func TestPrefixSetsThePriority(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
 	socket, next := listen(t)
-	g.runOnce(Config{Settings: Settings{To: toJournal, Socket: socket}}, "<3>failed\nplain\n<7><0>twice\n<8>x\n <3>x\n<4>\n<0>no end")
+	g.runOnce(Config{To: toJournal, Socket: socket}, "<3>failed\nplain\n<7><0>twice\n<8>x\n <3>x\n<4>\n<0>no end")
 	for _, want := range []string{"failed 3", "plain 6", "<0>twice 7", "<8>x 6", " <3>x 6", " 4", "no end 0"} {
 		got := next()
 		if !strings.HasPrefix(strings.Replace(got, "\nPRIORITY=", " ", 1), "MESSAGE="+want+"\n") {
@@ -86,7 +86,7 @@ func TestPrefixSetsThePriority(t *testing.T) {
 func TestLongLineKeepsItsPriority(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
 	socket, next := listen(t)
-	w := g.programOf("c", "stdout", Config{Settings: Settings{To: toSyslog, Socket: socket}})
+	w := g.programOf("c", "stdout", Config{To: toSyslog, Socket: socket})
 	long := strings.Repeat("<1>", pipeSize)
 	go func() {
 		w.WriteString("<3>" + long + "\nplain\n")
@@ -111,7 +111,7 @@ func TestSyslogOnAStream(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	g.runOnce(Config{Settings: Settings{To: toSyslog, Socket: socket}}, "a\x00b\n")
+	g.runOnce(Config{To: toSyslog, Socket: socket}, "a\x00b\n")
 	l.SetDeadline(time.Now().Add(patience))
 	c, err := l.Accept()
 	if err != nil {
@@ -128,7 +128,7 @@ func TestOutputStaysIfItCannotGo(t *testing.T) {
 	deaf, _ := listen(t)
 	for socket, why := range map[string]string{deaf: "timeout", deaf + "-none": "no such file"} {
 		g := newRig(t, t.TempDir(), 8<<20, 3)
-		g.runOnce(Config{Settings: Settings{To: toJournal, Socket: socket}}, count(1, 9000))
+		g.runOnce(Config{To: toJournal, Socket: socket}, count(1, 9000))
 		g.stop()
 		first, rest, _ := strings.Cut(g.text("c/stdout.log"), "\n")
 		if !strings.Contains(first, "cannot go to the journal") || !strings.Contains(first, why) || !strings.HasSuffix(rest, count(2000, 9000)) {
@@ -139,7 +139,7 @@ func TestOutputStaysIfItCannotGo(t *testing.T) {
 
 func TestFileThatIsRotatedByOthers(t *testing.T) {
 	g, path := newRig(t, t.TempDir(), 8<<20, 3), filepath.Join(t.TempDir(), "new/app.log")
-	w := g.programOf("c", "stdout", Config{Settings: Settings{To: toFile, File: path}})
+	w := g.programOf("c", "stdout", Config{To: toFile, File: path})
 	for _, text := range []string{strings.Repeat("€", 100_000) + "\n", "two\n"} {
 		g.say(w, text)
 		g.eventually("it is in the file", func() bool { b, _ := os.ReadFile(path); return string(b) == text })
@@ -152,7 +152,7 @@ func TestFileThatIsRotatedByOthers(t *testing.T) {
 
 func TestOutputToNowhere(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
-	g.runOnce(Config{Settings: Settings{To: toNone}}, count(1, 2000))
+	g.runOnce(Config{To: toNone}, count(1, 2000))
 	g.expect(Options{Details: true}, "run 1 started|the output of run 1 goes nowhere|run 1 ended: exit code 1")
 }
 

@@ -175,7 +175,7 @@ func TestFilesWithoutIndex(t *testing.T) {
 	g.runOnce(Config{}, "3\n")
 	g.expect(Options{}, "stderr:e|1|2|3")
 	g.put("c/stdout.log", "2\n3\n4\n")
-	g.runOnce(Config{Settings: Settings{MaxAge: month}}, "5\n")
+	g.runOnce(Config{MaxAge: month}, "5\n")
 	g.expect(Options{}, "stderr:e|1|2|3|4|5")
 	g.expect(Options{Since: time.Unix(1, 0)}, "3|5")
 	g.put("c/stdout.log", "6\n7\n8\n9\n") // it has rotated the file, and left the index
@@ -191,7 +191,7 @@ const month = 30 * 24 * time.Hour
 func TestLogsStayWithoutMaxAge(t *testing.T) {
 	for _, settings := range []Settings{{}, {MaxSize: 1000, Keep: 5}} {
 		g := newRig(t, t.TempDir(), 1000, 5)
-		g.runOnce(Config{Settings: Settings{MaxAge: time.Hour}}, "an earlier revision had max_age\n")
+		g.runOnce(Config{MaxAge: time.Hour}, "an earlier revision had max_age\n")
 		g.runOnce(Config{Settings: settings}, count(1, 35))
 		g.stop()
 		g = newRig(t, g.dir, 1000, 5)
@@ -204,10 +204,10 @@ func TestLogsStayWithoutMaxAge(t *testing.T) {
 
 func TestOldFilesAreDeleted(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
-	g.runOnce(Config{Settings: Settings{MaxSize: 1000, Keep: 1, MaxAge: 2 * time.Hour}}, count(1, 35))
+	g.runOnce(Config{MaxSize: 1000, Keep: 1, MaxAge: 2 * time.Hour}, count(1, 35))
 	g.stop()
 	g = newRig(t, g.dir, 8<<20, 3)
-	w := g.programOf("other", "stdout", Config{Settings: Settings{MaxAge: month}})
+	w := g.programOf("other", "stdout", Config{MaxAge: month})
 	g.tell(w, "old\n")
 	g.eventually("the line is in its file", func() bool {
 		text, _ := os.ReadFile(filepath.Join(g.dir, "other/stdout.log"))
@@ -238,7 +238,7 @@ func TestOldFilesAreDeleted(t *testing.T) {
 
 func TestNameOfExpiredLogIsForgotten(t *testing.T) {
 	g := newRig(t, t.TempDir(), 8<<20, 3)
-	g.runOnce(Config{Settings: Settings{MaxAge: time.Hour}}, "last run\n")
+	g.runOnce(Config{MaxAge: time.Hour}, "last run\n")
 	g.expect(Options{}, "last run")
 	g.eventually("the log is gone", func() bool {
 		g.expireAllLogs(time.Now().Add(2 * time.Hour))

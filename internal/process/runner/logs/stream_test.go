@@ -41,7 +41,7 @@ func TestCopyingAndSendingAreBulkWork(t *testing.T) {
 	s.restAfterCopy = func(time.Time) { copied.Store(true) }
 	s.restAfterSend = func(time.Time) { sent.Store(true) }
 	g := startRig(t, s, dir)
-	w := g.programOf("c", "stdout", Config{Settings: Settings{To: toFile, File: filepath.Join(t.TempDir(), "out")}})
+	w := g.programOf("c", "stdout", Config{To: toFile, File: filepath.Join(t.TempDir(), "out")})
 	g.say(w, "line\n")
 	w.Close()
 	g.ended("c", "stdout")

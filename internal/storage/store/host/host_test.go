@@ -147,7 +147,7 @@ func newRigWithDataDir(t *testing.T, dir, dataDir string, services Services) *ri
 	// The path is too long for a unix socket.
 	sockets := filepath.Join(t.TempDir(), strings.Repeat("long", 30))
 	h := New(Config{
-		Settings:  Settings{Dir: dir, ClusterID: "c-1", NodeID: "n1", AllowTmpfs: true},
+		Dir: dir, ClusterID: "c-1", NodeID: "n1", AllowTmpfs: true,
 		DataDir:   dataDir,
 		SocketDir: sockets, Node: fakeNode{}, HasKeys: func() bool { return true },
 	})
@@ -320,7 +320,7 @@ func TestFaultEndsWhenTheFolderIsFixed(t *testing.T) {
 }
 
 func TestWhatAStartLearnsAboutItsFiles(t *testing.T) {
-	h := New(Config{Settings: Settings{Dir: t.TempDir()}})
+	h := New(Config{Dir: t.TempDir()})
 	folders := h.FoldersOf("shop", "", shipped)
 	for _, tt := range []struct {
 		fetch plan.Fetch
@@ -350,7 +350,7 @@ func TestWhatAStartLearnsAboutItsFiles(t *testing.T) {
 }
 
 func TestStartWaitsForTheImageAndEachMount(t *testing.T) {
-	h := New(Config{Settings: Settings{Dir: t.TempDir()}})
+	h := New(Config{Dir: t.TempDir()})
 	digest := func(digit string) string { return "sha256:" + strings.Repeat(digit, 64) }
 	container := &tree.Container{
 		Folders: []tree.Files{{Arch: "sparc", Digest: digest("0")}, {Arch: runtime.GOARCH, Digest: digest("a")}},

@@ -70,7 +70,7 @@ func listTests(binary, pattern string) ([]string, error) {
 		return nil, fmt.Errorf("cannot list the tests: %v: %s", err, output)
 	}
 	var long, others []string
-	for _, name := range strings.Fields(string(output)) {
+	for name := range strings.FieldsSeq(string(output)) {
 		switch {
 		case slices.Contains(longTests, name):
 			long = append(long, name)

@@ -13,7 +13,7 @@ import (
 
 func launch(path string, epoch uint64) agent.Launch {
 	return agent.Launch{
-		Ref:     tree.Ref{Path: path, Epoch: tree.Epoch(epoch)},
+		Path: path, Epoch: tree.Epoch(epoch),
 		Program: &tree.Program{Argv: []string{path}, Grace: 5 * time.Second},
 	}
 }
