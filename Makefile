@@ -177,12 +177,12 @@ test-daemons:
 	@scripts/test-deps.sh test-daemons
 	SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App|Bench|Backups)' $(if $(ONLY),-v -run '$(ONLY)')
 
-# The examples with proxies and databases on three nodes, and 100 moves each of Redis and PostgreSQL; as root. ONLY as above.
+# The examples with proxies and databases on three nodes, and 30 moves each of Redis and PostgreSQL; as root. ONLY as above.
 test-ports:
 	@scripts/test-deps.sh test-ports
 	SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
 
-# 30 backups each of PostgreSQL, MariaDB and SQLite on three nodes, under writes and kills; as root. ONLY is postgres,
+# 15 backups each of PostgreSQL, MariaDB and SQLite on three nodes, under writes and kills; as root. ONLY is postgres,
 # mariadb or sqlite.
 .PHONY: test-backups
 test-backups:

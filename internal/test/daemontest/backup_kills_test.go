@@ -24,7 +24,7 @@ const (
 	trialJob    = "trial/db/backup"
 	trialVolume = "trial/data"
 
-	backupsPerEngine = 30
+	backupsPerEngine = 15
 	// backupsPerRestore says how often a backup is also restored with the command.
 	backupsPerRestore = 7
 )

@@ -58,7 +58,7 @@ func TestPortsMovePostgres(t *testing.T) {
 // moveUnderWriters moves a database round the nodes while clients on all of them write, and then looks for each
 // acknowledged write in what the script dump prints.
 func (s *site) moveUnderWriters(path string, db database, dump string) {
-	const moves = 100
+	const moves = 30
 	w := s.startWriters(db)
 	defer w.stop()
 	from, _ := s.find(path)

@@ -9,7 +9,7 @@
 // # TestPorts
 //
 // "make test-ports" installs what examples/front and examples/data need, and runs them on three nodes in network
-// namespaces. It moves Redis and PostgreSQL 100 times each under six clients that write without pause: no acknowledged
+// namespaces. It moves Redis and PostgreSQL 30 times each under six clients that write without pause: no acknowledged
 // write may be lost, and no connection refused. The shared directory is a tmpfs, not a network file system. It also
 // moves PostgreSQL with a volume 30 times, and kills the source, the target or the leader during each move: the whole
 // node, its agent or its store. The kills must hit every phase of a move. No acknowledged write may be lost, and the
@@ -19,7 +19,7 @@
 //
 // # TestBackups
 //
-// "make test-backups" checks P28 on three such nodes. PostgreSQL, MariaDB and SQLite each get 30 backups while six
+// "make test-backups" checks P28 on three such nodes. PostgreSQL, MariaDB and SQLite each get 15 backups while six
 // clients write; ONLY=postgres, "mariadb" or "sqlite" runs one of them. During most runs the test kills the volume's
 // home, the node with the copy or the leader: the whole node, its agent or its store. SELFWARE_SEED chooses the
 // moments, and some of them fall into the freeze. After each run, the test starts the database on the files of the copy
