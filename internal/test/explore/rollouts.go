@@ -1,6 +1,8 @@
 package main
 
 import (
+	"slices"
+
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -52,9 +54,22 @@ func (w *world) judgeRollout(e *event) {
 func (w *world) followRollout(e *event) {
 	was := e.before.Rollout
 	_, edited := e.in.(tree.Edit)
-	if edited && (was == nil || was.Phase == tree.RolloutReverting || was.Phase == tree.RolloutReverted) {
+	if edited && (was == nil || was.Phase == tree.RolloutReverting || was.Phase == tree.RolloutReverted || w.acceptsRevision(e)) {
 		w.base = w.specOf(e.before.Spec)
 	}
+}
+
+// acceptsRevision reports whether an edit has made the revision of the rollout that it replaces the one to go back to, and was
+// allowed to. It is allowed if that rollout was only waiting for workers that were failing before.
+func (w *world) acceptsRevision(e *event) bool {
+	r, was := w.st.Rollout, e.before.Rollout
+	isAwaited := func(n core.NodeState) bool {
+		return (n.Held != nil || n.Watch != nil) && !slices.Contains(was.Failing, n.Path)
+	}
+	if was.Phase != tree.RolloutUpdating || slices.ContainsFunc(e.before.Nodes, isAwaited) {
+		return false
+	}
+	return r != nil && r.Base != nil && w.specOf(*r.Base) == w.specOf(e.before.Spec)
 }
 
 // rootless: a supervisor above k does not run.
