@@ -29,17 +29,18 @@ func (p player) expectOutcome(want string) {
 func TestWhichWorkersAreFailing(t *testing.T) {
 	const crash = "crash t/a, settle now"
 	for steps, want := range map[string]string{
-		"wait 1s":                           "[]",
-		crash:                               "[]",
-		crash + ", wait 1m, " + crash:       "[t/a]",
-		crash + ", wait 61s, " + crash:      "[]",
-		"loop a":                            "[t/a]",
-		"loop a, wait 9s":                   "[t/a]",
-		"loop a, wait 10s":                  "[]",
-		"loop a, wait 1h, " + crash:         "[]",
-		"loop a, restart t/a":               "[t/a]",
-		"loop a, stop t/a":                  "[]",
-		"restart t/a, settle now, " + crash: "[]",
+		"wait 1s":                      "[]",
+		crash:                          "[]",
+		crash + ", wait 1m, " + crash:  "[t/a]",
+		crash + ", wait 61s, " + crash: "[]",
+		"loop a":                       "[t/a]",
+		"loop a, wait 9s":              "[t/a]",
+		"loop a, wait 10s":             "[]",
+		"loop a, wait 1h, " + crash:    "[]",
+		"loop a, restart t/a":          "[t/a]",
+		"crash t/a, settle now, crash t/a, settle now, wait 2m, restart t/a": "[]",
+		"loop a, stop t/a":                               "[]",
+		"restart t/a, settle now, " + crash:              "[]",
 		"exit t/a, settle now, exit t/a, settle now":     "[]",
 		"lose n1, wait 1h":                               "[]",
 		"loop r/2":                                       "[t/r/2]",
@@ -52,6 +53,22 @@ func TestWhichWorkersAreFailing(t *testing.T) {
 			p := newShop(t, failingLevel, "b; "+others)
 			p.playHistory(steps + ", apply b run=2; " + others)
 			p.expect(want, p.tree.State().Rollout.Failing)
+		})
+	}
+}
+
+func TestWorkerThatCannotStartIsFailing(t *testing.T) {
+	for name, c := range map[string]struct{ children, steps, want string }{
+		"it has given up":          {"a never_restart_on=1", "settle now, crash t/a", "true"},
+		"it waits for a sibling":   {"db; a starts_after=db:ready", "wait 1s", "true"},
+		"it has just asked":        {"a", "wait 1s", "false"},
+		"no node has room for it":  {"a", "wait 2s", "true"},
+		"it has had a node before": {"a", "settle now, lose n1, wait 2s", "false"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPlayerAt(t, failingLevel, servedPolicy+"\n  "+strings.ReplaceAll(c.children, "; ", "\n  "), "start")
+			p.playHistory(c.steps)
+			p.expect(c.want, p.tree.trials.isFailing(p.tree.nodes.byPath["t/a"]))
 		})
 	}
 }
@@ -153,6 +170,7 @@ func TestWhichRevisionAFailedAdditionRestores(t *testing.T) {
 	const bob, eve = "; bob" + retried, "; eve" + retried
 	for name, c := range map[string]struct{ second, want string }{
 		"an addition is accepted":        {"ann" + bob, "ann=v1 bob=v1"},
+		"it has a new URL":               {"ann" + bob + " port=1 url=http://bob.test", "ann=v1 bob=v1"},
 		"its failure would escalate":     {"ann; bob", "ann=v1"},
 		"it replaces a child":            {"cat" + retried, "ann=v1"},
 		"a child has changed too":        {"ann run=2" + bob, "ann=v1"},
@@ -167,6 +185,23 @@ func TestWhichRevisionAFailedAdditionRestores(t *testing.T) {
 				p.expectOutcome("reverted " + c.want)
 			}
 		})
+	}
+}
+
+func TestAdditionThatTakesOverAURLIsNotAccepted(t *testing.T) {
+	const second = "ann port=1; bob on_exhausted=10s port=2 url=http://shop.test"
+	p := newShop(t, failingLevel, "ann port=1 url=http://shop.test")
+	p.playHistory("apply " + second + ", settle now, apply " + second + "; eve on_exhausted=10s, settle now, crash t/eve, settle")
+	p.expectOutcome("reverted ann=v1")
+}
+
+func TestAcceptedRevisionEndsTheTrialsThatAreLeft(t *testing.T) {
+	for level, want := range map[int]bool{failingLevel - 1: true, failingLevel: false} {
+		p := newShop(t, level, "ann")
+		p.playHistory("apply ann; bob on_exhausted=10s, settle now, apply ann; bob on_exhausted=10s; eve on_exhausted=10s")
+		if got := p.tree.nodes.byPath["t/bob"].isInUpdate(); got != want {
+			t.Errorf("at level %d, the first addition is on trial: %v", level, got)
+		}
 	}
 }
 
