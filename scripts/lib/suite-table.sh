@@ -70,10 +70,10 @@ suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd
 	"$cluster $images internal/relay examples internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
 	"$images fsm internal/decide internal/model internal/process internal/test/daemontest internal/test/restserver"
-suite test-network 5 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
+suite test-network 8 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
 	"$cluster $images internal/relay internal/process internal/test/nettest"
 suite verdicts 1 '' 'internal/decide/verdict internal/base/site' scripts/go-test.sh ./internal/decide/verdict -seeds 1000
-suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict internal/base internal/model internal/status internal/test/httpstest"
+suite test-https 7 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict internal/base internal/model internal/status internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/base internal/test/sshtest"
 app_row() {
 	suite "test-app/$1" "$2" \
@@ -84,11 +84,12 @@ app_row() {
 		run_make test-app "${@:3}"
 }
 app_row orders 10 ONLY=.
-app_row projects 15 SKIP='^TestApp(Etcd)?$'
+app_row projects 13 SKIP='^TestApp(Etcd|WordPress)?$'
+app_row wordpress 15 ONLY=wordpress
 app_row etcd 7 ONLY=etcd
 deploys_paths="$cluster $processes $commands $images $importer internal/relay internal/test/deploytest"
 previous=bin/compat/$newest/selfware-node
-suite test-deploys/plain 10 "$containers git sqlite3" "$deploys_paths" run_make test-deploys
+suite test-deploys/plain 12 "$containers git sqlite3" "$deploys_paths" run_make test-deploys
 suite test-deploys/upgrade 5 "$containers git sqlite3" "$deploys_paths" run_make "$previous" test-deploys PREVIOUS="$previous" SEED=101 SEEDS=12
 mirror_row() {
 	suite "test-mirror/$1" "$2" \
@@ -106,8 +107,8 @@ when=$mirrors_changed mirror_row protection 12 'HungDisk|MoveOfBusy|Promotion|Ho
 when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
 	'api view deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
-suite test-browser 3 'chromium fonts-liberation' 'api view internal/server internal/test/browsertest internal/test/webtest'
-suite test-packages 6 "$tools lintian rpm mandoc" "cmd internal/node internal/cli internal/process/keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
+suite test-browser 4 'chromium fonts-liberation' 'api view internal/server internal/test/browsertest internal/test/webtest'
+suite test-packages 17 "$tools lintian rpm mandoc" "cmd internal/node internal/cli internal/process/keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
 machines_row() {
 	suite "test-machines/$1" "$2" "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git
 		rpm dpkg-dev iproute2 curl openssl pebble busybox-static" \
