@@ -105,7 +105,7 @@ func (tr *repositoryTrial) applyTree(name, schedule string, server *restserver.S
 	if err := os.WriteFile("/srv/tree.yaml", fmt.Appendf(nil, repositoryTree, name, schedule, server.Address), 0o644); err != nil {
 		tr.T.Fatal(err)
 	}
-	tr.sh("sw apply --wait --timeout 2m /srv/tree.yaml")
+	tr.sh("sw apply --yes --wait --timeout 2m /srv/tree.yaml") // ending a schedule needs --yes
 }
 
 func (tr *repositoryTrial) file() string { return tr.readyVolumePath() + "/rows" }
