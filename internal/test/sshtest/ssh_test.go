@@ -122,7 +122,7 @@ func testToken(t *testing.T) {
 	expect(t, 0, "n3", "selfware-node login lab --via root@restricted && selfware-node nodes")
 	expect(t, 1, "ci has the role view", "selfware-node drain n1")
 	check(t, runOnMachine(t, 1, "selfware-node access remove ci"))
-	expect(t, 1, "with --via 'root@restricted'", "selfware-node nodes")
+	expect(t, 1, "with --via root@restricted.", "selfware-node nodes")
 }
 
 func testNoLocalRights(t *testing.T) {
