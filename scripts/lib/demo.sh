@@ -1,4 +1,4 @@
-# What the suites share that run "make demo".
+# Runs "make demo" for scripts/test-fresh.sh.
 
 # try_demo LOG waits until the demo's shop is up, and presses Ctrl-C.
 try_demo() (

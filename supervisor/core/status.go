@@ -95,7 +95,8 @@ func (n *node) pendingRequest() (tree.Request, bool) {
 func (n *node) placementRequest() tree.Request {
 	l := &n.life
 	r := tree.Request{
-		Path: n.path, Epoch: l.Epoch, Placement: n.spec.Placement, Func: funcName(n.spec.Program), Starts: n.spec.Program.Prerequisites(), Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home,
+		Path: n.path, Epoch: l.Epoch, Placement: n.spec.Placement, Func: funcName(n.spec.Program), Starts: n.spec.Program.Prerequisites(),
+		Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home,
 	}
 	r.Listens, r.Uses = n.spec.Program.Listens(), n.spec.Program.Used()
 	r.Stays, r.FollowsPin = n.spec.Stays, n.job != nil && !n.hasVolumes()
