@@ -64,7 +64,7 @@ func (o LogOptions) toQuery(path string) url.Values {
 
 // Logs calls fn for each line of a child's output. With Follow it continues until ctx ends
 // (with its error) or fn fails (with that error). If the child moves to another node, Logs
-// continues there, beginning with the tail. After a lost connection lines may be missing.
+// continues there, beginning with the tail. After a lost connection it continues where it was.
 func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(apitype.LogLine) error) error {
 	l := logFollower{c: c, path: path, opt: opt, fn: fn}
 	if !opt.Follow {
@@ -87,6 +87,8 @@ type logFollower struct {
 	fn   func(apitype.LogLine) error
 	node string // the node whose log was read last
 	text []byte // the parts of the current line received so far
+
+	progress logProgress // on that node
 }
 
 // logMessage is one line of an answer in JSON: a line of the log, or an error.
@@ -100,7 +102,7 @@ type logMessage struct {
 func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 	opt := l.opt
 	if l.node != "" {
-		opt.Tail, opt.Last, opt.All, l.text = -1, 0, false, nil
+		opt, l.text = l.progress.resume(opt), nil
 	}
 	res, r, err := l.openLog(ctx, opt)
 	if err != nil {
@@ -113,7 +115,10 @@ func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 		}
 	}
 	defer res.Body.Close()
-	l.node = res.Header.Get(apitype.HeaderNode)
+	if node := res.Header.Get(apitype.HeaderNode); node != l.node {
+		nodeTime, _ := http.ParseTime(res.Header.Get("Date"))
+		l.node, l.progress = node, logProgress{newest: nodeTime}
+	}
 	if res.Header.Get("Content-Type") == logstream.ContentType {
 		return true, l.readBinaryLines(r)
 	}
@@ -122,6 +127,7 @@ func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 
 func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
 	const accept = logstream.ContentType + ", application/json"
+	opt.Details = opt.Details || opt.Follow // a follower needs the times of the lines to resume
 	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), accept: accept, read: true})
 }
 
@@ -145,8 +151,8 @@ func (l *logFollower) readBinaryLines(r io.Reader) error {
 		line := apitype.LogLine{
 			Stream: m.Stream, Text: m.Text, Time: m.Time.UTC(), Source: m.Source, Run: m.Run, Epoch: m.Epoch, Event: m.Event, Partial: m.Partial,
 		}
-		if err := l.fn(line); err != nil {
-			return permanentError{err}
+		if err := l.deliverLine(line); err != nil {
+			return err
 		}
 	}
 }
@@ -163,13 +169,13 @@ func (l *logFollower) readJSONLines(r *bufio.Reader) error {
 		case text == "":
 			continue // keeps the connection alive
 		}
-		if err := l.deliverLine(text); err != nil {
+		if err := l.decodeJSONLine(text); err != nil {
 			return err
 		}
 	}
 }
 
-func (l *logFollower) deliverLine(text string) error {
+func (l *logFollower) decodeJSONLine(text string) error {
 	var m logMessage
 	if err := json.Unmarshal([]byte(text), &m); err != nil {
 		return permanentError{fmt.Errorf("cannot decode a log line: %w", err)}
@@ -185,7 +191,18 @@ func (l *logFollower) deliverLine(text string) error {
 		return nil
 	}
 	m.Text, m.Partial, l.text = string(l.text), m.Partial || m.More, l.text[:0]
-	if err := l.fn(m.LogLine); err != nil {
+	return l.deliverLine(m.LogLine)
+}
+
+func (l *logFollower) deliverLine(line apitype.LogLine) error {
+	if l.opt.Follow {
+		var isNew bool
+		line, isNew = l.progress.takeNewText(line, l.opt.Details)
+		if !isNew {
+			return nil
+		}
+	}
+	if err := l.fn(line); err != nil {
 		return permanentError{err}
 	}
 	return nil

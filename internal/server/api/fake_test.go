@@ -443,12 +443,16 @@ type fakeLogs struct {
 }
 
 func (f *fakeLogs) write(path, stream, text string) {
+	f.writeLine(path, logs.Line{Stream: stream, Text: text})
+}
+
+func (f *fakeLogs) writeLine(path string, line logs.Line) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.lines == nil {
 		f.lines = make(map[string][]logs.Line)
 	}
-	f.lines[path] = append(f.lines[path], logs.Line{Stream: stream, Text: text})
+	f.lines[path] = append(f.lines[path], line)
 	if f.changed != nil {
 		close(f.changed)
 		f.changed = nil
@@ -481,6 +485,9 @@ func (f *fakeLogs) Logs(ctx context.Context, path string, opt logs.Options, emit
 			return fmt.Errorf("cannot read logs of %s: %w", path, logs.ErrNone)
 		}
 		for _, l := range lines {
+			if l.Time.Before(opt.Since) {
+				continue
+			}
 			if err := emit(l); err != nil {
 				return err
 			}

@@ -146,8 +146,10 @@ func TestFollowLogs(t *testing.T) {
 
 func TestFollowLogsOverABreak(t *testing.T) {
 	w := shopWorld(t, 2)
-	logs := &w.nodes[1].logs
-	logs.write("shop/store", "stdout", "before")
+	write := func(text string) {
+		w.nodes[1].logs.writeLine("shop/store", logs.Line{Stream: "stdout", Source: "stdout", Text: text, Time: time.Now()})
+	}
+	write("before")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var lines []string
@@ -158,17 +160,7 @@ func TestFollowLogsOverABreak(t *testing.T) {
 			return nil
 		}
 		w.nodes[0].web.CloseClientConnections()
-		go func() { // once it follows again
-			look := time.NewTicker(time.Millisecond)
-			defer look.Stop()
-			for done := false; !done; {
-				<-look.C
-				logs.mu.Lock()
-				done = len(logs.opts) == 2
-				logs.mu.Unlock()
-			}
-			logs.write("shop/store", "stdout", "after")
-		}()
+		write("after")
 		return nil
 	})
 	if !errors.Is(err, context.Canceled) || !slices.Equal(lines, []string{"before", "after"}) {
