@@ -26,10 +26,12 @@ computing_test() {
 	if is_test_all; then go_test "$@"; else RAPID_CHECKS=100 go_test -cpu 1 -parallel 2 "$@"; fi
 }
 
+# The short tests often wait, so they run beside the others.
 computing_groups() {
 	lower_priority
+	is_test_all || group 'other packages, short tests' computing_test -short $(grep -v -P "$real_time" <<<"$short") &
 	group 'other packages' computing_test $(grep -v -P "$real_time|$core" <<<"$whole")
-	is_test_all || group 'other packages, short tests' computing_test -short $(grep -v -P "$real_time" <<<"$short")
+	wait
 }
 
 process_groups() {

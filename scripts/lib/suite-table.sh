@@ -17,9 +17,9 @@ containers='runc busybox-static iproute2 tini wireguard-go'
 docker='docker.io docker-compose'
 erlang='erlang-base erlang-src'
 orders='postgresql redis-server gunicorn python3-redis python3-psycopg2'
-everyday="$containers restic nftables iptables ${SELFWARE_TEST_ALL:+tcsh fish zsh}"
+everyday="$containers restic nftables iptables docker-registry ${SELFWARE_TEST_ALL:+tcsh fish zsh}"
 tools="$everyday $docker $erlang gcc libc6-dev git curl jq procps python3 systemd strace redis-server nginx-light knot php-fpm
-	docker-registry xfsprogs e2fsprogs bzip2 xz-utils zstd debootstrap ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
+	xfsprogs e2fsprogs bzip2 xz-utils zstd debootstrap ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
 # Debian has user-mode-linux for x86 only.
 uml=$([ "$(uname -m)" != x86_64 ] || echo user-mode-linux)
 
