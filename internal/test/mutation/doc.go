@@ -29,8 +29,9 @@
 //
 // One test binary has all mutants, each behind a switch (switch.go.txt, put into the package by
 // an overlay, so nothing in the tree is touched). A run without any notes which tests reach
-// which switch. A mutant then meets those tests alone, the cheapest first, until one fails;
-// one that no test reaches has survived. Each run is a process of its own, with bounds on its
+// which switch. A mutant then meets those tests alone until one fails: first those that are
+// cheap, or have caught its neighbours. One that no test reaches has survived. A survivor costs
+// the most, so those in survivors.txt are tried again only with -only. Each run is a process of its own, with bounds on its
 // memory and on its processor time: a hang is caught by that, and not by a clock that runs
 // while others use the machine.
 //

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,7 +22,8 @@ import (
 type lab struct {
 	dir     string
 	folders []string       // of the packages that are mutated
-	reach   map[int][]test // by mutant; the cheapest first
+	reach   map[int][]test // by mutant
+	catches catches
 }
 
 // test is one of a package, and what it costs in processor time.
@@ -95,13 +94,13 @@ func (l *lab) list(folder string) ([]test, error) {
 		}
 		for _, d := range file.Decls {
 			if fn, ok := d.(*ast.FuncDecl); ok && strings.HasPrefix(fn.Name.Name, "Test") && !slices.Contains(apart, fn.Name.Name) {
-				tests = append(tests, test{folder: folder, name: "^" + fn.Name.Name + "$"})
+				tests = append(tests, test{folder: folder, name: testPattern(fn.Name.Name)})
 			}
 		}
 	}
 	scripts, err := filepath.Glob(filepath.Join(l.home(folder), "testdata", "*.txt"))
 	for _, s := range scripts {
-		tests = append(tests, test{folder: folder, name: "^TestScripts$/^" + regexp.QuoteMeta(filepath.Base(s)) + "$"})
+		tests = append(tests, test{folder: folder, name: scriptPattern(filepath.Base(s))})
 	}
 	return tests, err
 }
@@ -124,9 +123,10 @@ func (l *lab) survey(workers int) error {
 	reached, errs := make([][]int, len(tests)), make([]error, len(tests))
 	each(workers, len(tests), func(i int) {
 		t, file := &tests[i], filepath.Join(l.dir, fmt.Sprint("reached", i))
-		var what fate
-		if what, t.cost = l.run(t.folder, t.name, -1, 10*time.Minute, "SELFWARE_REACHED="+file); what.caught() {
-			fmt.Printf("%s of %s is left out: it %s without any mutant\n", t.name, t.folder, what)
+		result := l.run(t.folder, t.name, -1, 10*time.Minute, "SELFWARE_REACHED="+file)
+		t.cost = result.cost
+		if result.fate.caught() {
+			fmt.Printf("%s of %s is left out: it %s without any mutant\n", t.name, t.folder, result.fate)
 			return
 		}
 		reached[i], errs[i] = numbers(file)
@@ -135,9 +135,6 @@ func (l *lab) survey(workers int) error {
 		for _, id := range reached[i] {
 			l.reach[id] = append(l.reach[id], t)
 		}
-	}
-	for _, of := range l.reach { // order-free: each by itself
-		slices.SortFunc(of, func(a, b test) int { return cmp.Or(cmp.Compare(a.cost, b.cost), cmp.Compare(a.name, b.name)) })
 	}
 	return errors.Join(errs...)
 }
@@ -157,13 +154,12 @@ func numbers(file string) (list []int, err error) {
 	return list, err
 }
 
-// try tells what becomes of a mutant: the tests that reach it run, the cheapest first,
-// until one fails.
-func (l *lab) try(id int) fate {
-	if len(l.reach[id]) == 0 {
+// try runs the tests that reach a mutant until one fails, and returns its fate.
+func (l *lab) try(m *mutant) fate {
+	if len(l.reach[m.id]) == 0 {
 		return unreached
 	}
-	for _, batch := range batches(l.reach[id]) {
+	for _, batch := range batches(l.catches.sortTests(m, l.reach[m.id])) {
 		for _, folder := range l.folders {
 			var names []string
 			var cost time.Duration
@@ -175,8 +171,9 @@ func (l *lab) try(id int) fate {
 			if len(names) == 0 {
 				continue
 			}
-			if what, _ := l.run(folder, strings.Join(names, "|"), id, cost); what.caught() {
-				return what
+			if result := l.run(folder, strings.Join(names, "|"), m.id, cost); result.fate.caught() {
+				l.catches.addFailures(m, result.output)
+				return result.fate
 			}
 		}
 	}
@@ -198,9 +195,16 @@ func batches(tests []test) [][]test {
 	return append(all, batch)
 }
 
+// runResult is the outcome of one process with tests.
+type runResult struct {
+	fate   fate
+	cost   time.Duration
+	output []byte
+}
+
 // run runs tests of a folder with a mutant. They hang if they take much more processor time than
 // usual, which another load on the machine does not change, or no end at all.
-func (l *lab) run(folder, tests string, id int, usual time.Duration, env ...string) (fate, time.Duration) {
+func (l *lab) run(folder, tests string, id int, usual time.Duration, env ...string) runResult {
 	seconds := 3 + int(5*usual/time.Second)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute+time.Duration(20*seconds)*time.Second)
 	defer cancel()
@@ -208,19 +212,22 @@ func (l *lab) run(folder, tests string, id int, usual time.Duration, env ...stri
 	cmd := exec.CommandContext(ctx, "sh", "-c", limits, strconv.Itoa(seconds), l.binary(folder), "-test.run", tests, "-test.failfast",
 		"-test.count=1", "-test.timeout=0", "-rapid.seed="+rapidSeed, "-rapid.checks="+rapidChecks, "-rapid.shrinktime=0s")
 	cmd.Dir = l.home(folder)
-	cmd.Env = append(append(os.Environ(), "SELFWARE_MUTANT="+strconv.Itoa(id), "GOMAXPROCS=2"), env...)
-	err := cmd.Run()
-	took := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-	var exit *exec.ExitError
+	cmd.Env = append(append(os.Environ(), "SELFWARE_MUTANT="+strconv.Itoa(id), "GOMAXPROCS=1", "GOGC=400"), env...)
+	output, err := cmd.Output()
+	return runResult{fateOfExit(err), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), output}
+}
+
+func fateOfExit(err error) fate {
+	exit, hasExited := errors.AsType[*exec.ExitError](err)
 	switch {
 	case err == nil:
-		return survived, took
-	case errors.As(err, &exit) && exit.ExitCode() == 1:
-		return failed, took
-	case errors.As(err, &exit) && exit.Sys().(syscall.WaitStatus).Signaled():
-		return hung, took
+		return survived
+	case hasExited && exit.ExitCode() == 1:
+		return failed
+	case hasExited && exit.Sys().(syscall.WaitStatus).Signaled():
+		return hung
 	}
-	return panicked, took
+	return panicked
 }
 
 // each does n things, some at a time.

@@ -105,7 +105,12 @@ func check(o options) (tally, error) {
 	began := time.Now()
 	each(o.workers, len(chosen), func(i int) {
 		m := &chosen[i]
-		if fates[i] = l.try(m.id); !fates[i].caught() && !known[m.key()] {
+		if known[m.key()] && o.only == "" {
+			fates[i] = survived // it would go through every test that reaches it
+			return
+		}
+		fates[i] = l.try(m)
+		if !fates[i].caught() && !known[m.key()] {
 			fmt.Printf("%v: %s\n%s\n", m.pos, fates[i], m.key())
 		}
 	})

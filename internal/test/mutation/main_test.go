@@ -47,7 +47,7 @@ func TestFates(t *testing.T) {
 	}
 	got := make(map[string]fate)
 	for _, m := range mutants {
-		got[m.key()] = l.try(m.id)
+		got[m.key()] = l.try(&m)
 	}
 	if !maps.Equal(got, fatesOfSample) {
 		for _, key := range slices.Sorted(maps.Keys(got)) {
@@ -72,7 +72,7 @@ func TestCore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if what, _ := l.run("supervisor/core", "^TestScripts$", 0, time.Minute); what != survived {
+	if what := l.run("supervisor/core", "^TestScripts$", 0, time.Minute).fate; what != survived {
 		t.Errorf("the scripts without any mutant: %s", what)
 	}
 	keys := make(map[string]bool)
