@@ -7,5 +7,6 @@
 //   - a random value, such as 10~40
 //
 // Package schedule rewrites them before it calls the library. Version 0.2 did not, so package tree
-// requires level 2 for a schedule that has one of them.
+// requires level 2 for a schedule that has one of them. WrapBounds is apart from these, because every
+// version accepts a range such as 24-6 for the hour.
 package cronstep

@@ -100,7 +100,7 @@ func (s *Schedule) parseFields(fields []string) error {
 	if len(fields) != len(fieldNames) {
 		return fmt.Errorf(`a cron expression has 5 fields (minute, hour, day, month, day of the week), not %d; write "15 3 * * *", "@hourly", "every 10m" or "manual"`, len(fields))
 	}
-	rewritten := cronstep.Rewrite(fields)
+	rewritten := cronstep.WrapBounds(cronstep.Rewrite(fields))
 	for i, field := range fields { // one at a time, since the library's errors do not name the field
 		alone := strings.Fields("* * * * *")
 		alone[i] = rewritten[i]

@@ -2,6 +2,7 @@ package schedule
 
 import (
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
@@ -45,6 +46,25 @@ func TestFormsThatOnlyCronAccepts(t *testing.T) {
 		}
 		if !cronstep.NeedsRewrite(text) {
 			t.Errorf("%s is not recognized as new", text)
+		}
+	}
+}
+
+func TestRangeMayBeginWhereItsFieldWrapsAround(t *testing.T) {
+	for text, same := range map[string]string{
+		"0 24-6 * * *":      "0 0-6 * * *",
+		"0 12,25-7/2 * * *": "0 12,1,3,5,7 * * *",
+		"60-10 0 32-2 * *":  "0-10 0 1,2 * *",
+		"0 0 28-0 13-feb *": "0 0 28-31 1,2 *",
+		"0 0 * nov-0 8-mon": "0 0 * 11,12 0,1",
+	} {
+		if got, want := mustParse(t, text, "").calendar, mustParse(t, same, "").calendar; !reflect.DeepEqual(got, want) {
+			t.Errorf("%s is %+v, want %+v", text, got, want)
+		}
+	}
+	for _, text := range []string{"0 24 * * *", "0 50-6 * * *", "0 6-24 * * *", "0 0 0-0 * *"} {
+		if _, err := Parse(text, ""); err == nil {
+			t.Errorf("%s is accepted", text)
 		}
 	}
 }
