@@ -40,7 +40,7 @@ func TestPortsPurgeWithALostNode(t *testing.T) {
 	s.connect(home)
 	s.Start(home)
 	s.expect("sw status", home.Name+" keeps an earlier copy of the volume shop/data")
-	s.sh("sw status | grep -o \"rm -r '[^']*'\" | sh")
+	s.sh("sw status | grep -o 'rm -r [^ ]*' | sh")
 	s.expect("echo left: $(find "+s.stores+" -name precious).", "left: .")
 	s.expect("sw secret list", "other/key")
 	if after := s.sh(sumRepository); after != before {
