@@ -11,7 +11,8 @@
 //     waits some seconds before it answers, so callers need not handle elections.
 //   - Client.Follow, and Client.Logs with Follow, reconnect and continue where they were.
 //     Events have a position in the log, so none is missed and none comes twice. A log continues
-//     by the times of its lines, so a few lines from the start of the tail may come twice.
+//     by the times of its lines. It lacks those of a node that is lost, or that the child has
+//     reached and left during one outage.
 //   - With Config.Breaker, callers fail at once while the node cannot be reached. There is none
 //     by default, because a caller that waits for a node to start wants to see it at once.
 //   - This package never repeats a change, except with Client.Once. The node itself repeats

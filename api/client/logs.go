@@ -64,14 +64,13 @@ func (o LogOptions) toQuery(path string) url.Values {
 
 // Logs calls fn for each line of a child's output. With Follow it continues until ctx ends
 // (with its error) or fn fails (with that error). If the child moves to another node, Logs
-// continues there, beginning with the tail. After a lost connection it continues where it was.
+// continues there. After a lost connection it continues where it was.
 func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(apitype.LogLine) error) error {
 	l := logFollower{c: c, path: path, opt: opt, fn: fn}
 	if !opt.Follow {
-		_, err := l.streamOnce(ctx)
-		return unwrapPermanent(err)
+		return unwrapPermanent(l.readLog(ctx, opt))
 	}
-	return c.retryStream(ctx, l.streamOnce)
+	return c.retryStream(ctx, l.followOnce)
 }
 
 // LogNames returns the paths of the workers at or below path that have a log on a node, including removed workers.
@@ -88,7 +87,8 @@ type logFollower struct {
 	node string // the node whose log was read last
 	text []byte // the parts of the current line received so far
 
-	progress logProgress // on that node
+	began    time.Time               // of the first answer, by its node's clock, rounded down to the second
+	progress map[string]*logProgress // by node
 }
 
 // logMessage is one line of an answer in JSON: a line of the log, or an error.
@@ -99,35 +99,68 @@ type logMessage struct {
 	More    bool             `json:"more"`
 }
 
-func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
+// readLog reads the lines that a node has now.
+func (l *logFollower) readLog(ctx context.Context, opt LogOptions) error {
+	res, r, err := l.openLog(ctx, opt)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	return l.readLines(res, r)
+}
+
+// followOnce follows the log until the connection breaks or the child moves.
+func (l *logFollower) followOnce(ctx context.Context) (began bool, err error) {
 	opt := l.opt
-	if l.node != "" {
-		opt, l.text = l.progress.resume(opt), nil
+	if l.progress != nil {
+		opt = l.progress[l.node].resume(opt)
 	}
 	res, r, err := l.openLog(ctx, opt)
 	if err != nil {
 		return false, err
 	}
-	if node := res.Header.Get(apitype.HeaderNode); l.node != "" && node != l.node {
-		res.Body.Close() // the child has moved: begin with the tail again
-		if res, r, err = l.openLog(ctx, l.opt); err != nil {
-			return false, err
-		}
-	}
 	defer res.Body.Close()
-	if node := res.Header.Get(apitype.HeaderNode); node != l.node {
-		nodeTime, _ := http.ParseTime(res.Header.Get("Date"))
-		l.node, l.progress = node, logProgress{newest: nodeTime}
+	switch node := res.Header.Get(apitype.HeaderNode); {
+	case l.progress == nil:
+		l.began, _ = http.ParseTime(res.Header.Get("Date"))
+		l.node, l.progress = node, map[string]*logProgress{node: newLogProgress(l.began)}
+		if opt.All {
+			l.progress[node] = newLogProgress(opt.Since)
+		}
+	case node != l.node:
+		res.Body.Close()
+		return true, l.switchToNode(ctx, node)
 	}
+	return true, l.readLines(res, r)
+}
+
+// switchToNode reads the rest of the log on the previous node, unless the cluster cannot get it. The next request is for the
+// lines on the new node.
+func (l *logFollower) switchToNode(ctx context.Context, node string) error {
+	rest := l.progress[l.node].resume(l.opt)
+	rest.Follow, rest.Node = false, l.node
+	err := l.readLog(ctx, rest)
+	if _, isProblem := errors.AsType[*apitype.Problem](err); err != nil && !isProblem {
+		return err
+	}
+	l.node = node
+	if l.progress[node] == nil {
+		l.progress[node] = newLogProgress(l.began)
+	}
+	return nil
+}
+
+func (l *logFollower) readLines(res *http.Response, r *bufio.Reader) error {
+	l.text = nil
 	if res.Header.Get("Content-Type") == logstream.ContentType {
-		return true, l.readBinaryLines(r)
+		return l.readBinaryLines(r)
 	}
-	return true, l.readJSONLines(r)
+	return l.readJSONLines(r)
 }
 
 func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
 	const accept = logstream.ContentType + ", application/json"
-	opt.Details = opt.Details || opt.Follow // a follower needs the times of the lines to resume
+	opt.Details = opt.Details || l.opt.Follow // a follower needs the times of the lines to resume
 	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), accept: accept, read: true})
 }
 
@@ -135,7 +168,7 @@ func (l *logFollower) readBinaryLines(r io.Reader) error {
 	var m logstream.Message
 	for decoder := logstream.NewDecoder(r); ; {
 		switch err := decoder.Decode(&m); {
-		case errors.Is(err, io.EOF) && !l.opt.Follow:
+		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
 			return l.c.wrapReadError(err)
@@ -162,7 +195,7 @@ func (l *logFollower) readJSONLines(r *bufio.Reader) error {
 	for {
 		text, err := readLine(r)
 		switch {
-		case errors.Is(err, io.EOF) && !l.opt.Follow:
+		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
 			return l.c.wrapReadError(err)
@@ -197,7 +230,7 @@ func (l *logFollower) decodeJSONLine(text string) error {
 func (l *logFollower) deliverLine(line apitype.LogLine) error {
 	if l.opt.Follow {
 		var isNew bool
-		line, isNew = l.progress.takeNewText(line, l.opt.Details)
+		line, isNew = l.progress[l.node].takeNewText(line, l.opt.Details)
 		if !isNew {
 			return nil
 		}

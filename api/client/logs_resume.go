@@ -1,6 +1,7 @@
 package client
 
 import (
+	"math"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -12,32 +13,41 @@ const resumeOverlap = time.Second
 
 // logProgress records how far a follower has read the log on one node, so that a new connection can continue there.
 type logProgress struct {
-	newest  time.Time // of the last line, or the node's time at the first answer
-	sources map[string]*sourceProgress
+	began          time.Time // older lines are wanted only as a tail; it may be up to a second early
+	oldest, newest time.Time // of the tail's first line and of the last line; began if there is none
+	sources        map[string]*sourceProgress
 }
 
 // logPosition is a place in one source. Lines that reached the node together have the same time, and size counts their
-// bytes. If the tail begins among such lines, size is too small, and a resumed log repeats some of them.
+// bytes.
 type logPosition struct {
-	time time.Time
-	size int
+	time      time.Time
+	size      int
+	isMidLine bool
 }
 
 // sourceProgress is the progress in stdout, stderr or the output of a hook.
 type sourceProgress struct {
 	read, delivered logPosition // read is behind while a new connection repeats lines
+	first           time.Time   // of the first line
 	isRepeating     bool
-	isMidLine       bool
 	unfinished      []byte // the start of a line, for a caller that wants no details
+}
+
+func newLogProgress(began time.Time) *logProgress {
+	return &logProgress{began: began, oldest: began, newest: began, sources: make(map[string]*sourceProgress)}
 }
 
 // resume returns the options with which a new connection gets every line that has not been delivered.
 func (p *logProgress) resume(opt LogOptions) LogOptions {
-	since := p.newest.Add(-resumeOverlap)
+	since := p.newest.Add(-min(resumeOverlap, p.newest.Sub(p.oldest)))
 	for _, s := range p.sources {
 		s.read, s.isRepeating = logPosition{}, true
-		if s.isMidLine && s.delivered.time.Before(since) {
+		switch {
+		case s.delivered.isMidLine && s.delivered.time.Before(since):
 			since = s.delivered.time
+		case !s.delivered.isMidLine && s.delivered.time.Equal(s.first) && s.first.Before(p.began.Add(time.Second)):
+			s.delivered.size = math.MaxInt // the tail may have begun among the lines of this time, so their size is unknown
 		}
 	}
 	if since.After(opt.Since) {
@@ -50,12 +60,12 @@ func (p *logProgress) resume(opt LogOptions) LogOptions {
 // takeNewText returns the part of a line that has not been delivered, and reports whether there is any. The line must have
 // details. Unless the caller wants them too, they are removed.
 func (p *logProgress) takeNewText(line apitype.LogLine, wantsDetails bool) (_ apitype.LogLine, isNew bool) {
-	if p.sources == nil {
-		p.sources = make(map[string]*sourceProgress)
+	if len(p.sources) == 0 && !line.Time.IsZero() && line.Time.Before(p.oldest) {
+		p.oldest = line.Time
 	}
 	s := p.sources[line.Source]
 	if s == nil {
-		s = new(sourceProgress)
+		s = &sourceProgress{first: line.Time}
 		p.sources[line.Source] = s
 	}
 	if !line.Time.IsZero() {
@@ -72,23 +82,23 @@ func (p *logProgress) takeNewText(line apitype.LogLine, wantsDetails bool) (_ ap
 }
 
 func (s *sourceProgress) advancePosition(line apitype.LogLine) (_ apitype.LogLine, isNew bool) {
-	if !line.Time.Equal(s.read.time) {
+	if !s.read.isMidLine && !line.Time.Equal(s.read.time) {
 		s.read = logPosition{time: line.Time}
 	}
 	begin := s.read.size
-	s.read.size += len(line.Text)
+	s.read.size, s.read.isMidLine = begin+len(line.Text), line.Partial
 	if !line.Partial {
 		s.read.size++ // the newline
 	}
 	if s.isRepeating {
-		switch order := line.Time.Compare(s.delivered.time); {
+		switch order := s.read.time.Compare(s.delivered.time); {
 		case order < 0, order == 0 && s.read.size <= s.delivered.size:
 			return line, false
-		case order == 0 && s.isMidLine:
+		case order == 0 && s.delivered.isMidLine:
 			line.Text = line.Text[s.delivered.size-begin:]
 		}
 	}
-	s.delivered, s.isRepeating, s.isMidLine = s.read, false, line.Partial
+	s.delivered, s.isRepeating = s.read, false
 	return line, true
 }
 

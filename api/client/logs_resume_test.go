@@ -103,3 +103,28 @@ func TestFollowedLogKeepsItsLimitInTime(t *testing.T) {
 		t.Errorf("got %v, want %v", got, whole[1:])
 	}
 }
+
+func TestFollowedLogRepeatsNoPartOfItsTail(t *testing.T) {
+	whole := []apitype.LogLine{
+		lineAt(0, "stderr", "before"), lineAt(100, "stdout", "one"), lineAt(100, "stdout", "two"), lineAt(100, "stdout", "three"),
+		lineAt(59500, "stdout", "late"),
+	}
+	if got := followOverBreak(t, LogOptions{Details: true, Last: 2}, whole[2:4], whole); !slices.Equal(got, whole[2:]) {
+		t.Errorf("got %v, want %v", got, whole[2:])
+	}
+	if got := followOverBreak(t, LogOptions{Details: true, Tail: -1}, nil, whole); len(got) > 0 {
+		t.Errorf("without a tail: got %v", got)
+	}
+}
+
+func TestWholeLogContinuesAfterItsBeginningIsGone(t *testing.T) {
+	first := []apitype.LogLine{lineAt(1000, "stdout", "a"), lineAt(3000, "stdout", ""), lineAt(3000, "stdout", "b…"), lineAt(3100, "stdout", "c…")}
+	whole := []apitype.LogLine{first[1], lineAt(3000, "stdout", "bcd"), lineAt(5000, "stdout", "e")}
+	want := append(slices.Clone(first), lineAt(3000, "stdout", "d"), whole[2])
+	if got := followOverBreak(t, LogOptions{Details: true, All: true}, first, whole); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if got := followOverBreak(t, LogOptions{Details: true, All: true}, nil, whole); !slices.Equal(got, whole) {
+		t.Errorf("after a break before the first line: got %v, want %v", got, whole)
+	}
+}

@@ -168,24 +168,43 @@ func TestFollowLogsOverABreak(t *testing.T) {
 	}
 }
 
-// A follower goes with the child: the stream of the old node ends, and the new
-// one's log begins with its tail.
+// A follower goes with the child. It gets the last lines of the previous node and the first lines of the next, and each only once.
 func TestFollowLogsOfAChildThatMoves(t *testing.T) {
 	w := shopWorld(t, 3)
-	w.nodes[1].logs.write("shop/store", "stdout", "on n2")
-	w.nodes[2].logs.write("shop/store", "stdout", "on n3")
+	write := func(node int, text string, age time.Duration) {
+		w.nodes[node].logs.writeLine("shop/store", logs.Line{Stream: "stdout", Source: "stdout", Text: text, Time: time.Now().Add(-age)})
+	}
+	moveTo := func(node int) {
+		must(w.nodes[0].client(t).Verb(t.Context(), "move", "shop/store", w.nodes[node].self.Name))(t)
+		w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{
+			Path: "shop/store", Epoch: w.epoch("shop/store"), Type: tree.EventExited, Reason: tree.ExitNormal,
+		}}})
+		w.start("shop/store", w.nodes[node], 43)
+	}
+	write(2, "of an earlier run", time.Hour)
+	write(1, "first on n2", time.Minute)
 	var lines []string
 	err := w.nodes[0].client(t).Logs(t.Context(), "shop/store", client.LogOptions{Follow: true}, func(l apitype.LogLine) error {
 		lines = append(lines, l.Text)
-		if len(lines) == 2 {
+		switch len(lines) {
+		case 1:
+			w.nodes[0].web.CloseClientConnections()
+			write(1, "last on n2", 0)
+			write(2, "on n3", 0)
+			moveTo(2)
+		case 3:
+			moveTo(1)
+			write(1, "back on n2", 0)
+		case 4:
+			w.must(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "NODE2ID", Boot: "b2", Reason: "silent"}})
+			write(2, "back on n3", 0)
+			w.start("shop/store", w.nodes[2], 44)
+		case 5:
 			return errEnough
 		}
-		w.must(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "NODE2ID", Boot: "b2", Reason: "silent"}})
-		w.start("shop/store", w.nodes[2], 43)
-		w.nodes[1].logs.write("shop/other", "stdout", "wakes the log of n2")
 		return nil
 	})
-	if !errors.Is(err, errEnough) || !slices.Equal(lines, []string{"on n2", "on n3"}) {
+	if !errors.Is(err, errEnough) || !slices.Equal(lines, []string{"first on n2", "last on n2", "on n3", "back on n2", "back on n3"}) {
 		t.Errorf("lines %q, %v", lines, err)
 	}
 }
