@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -30,4 +31,38 @@ func TestInstanceLimits(t *testing.T) {
 			t.Errorf("%q is expected, got %v", tt.want, err)
 		}
 	}
+}
+
+func TestNamedPoolExpandsToItsNames(t *testing.T) {
+	s := good()
+	s.Children[0].Pool = &Pool{Max: 5, Named: true}
+	var got []string
+	for _, c := range (Shape{Names: map[string][]string{"shop/a": {"ann", "bob"}}}).Expand(s).Children[0].Children {
+		got = append(got, c.ID)
+	}
+	if want := []string{"ann", "bob"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnlyTemporaryReplicasHaveATemporarySupervisor(t *testing.T) {
+	for _, c := range []struct {
+		child ChildSpec
+		want  RestartType
+	}{
+		{ChildSpec{RestartType: Temporary, Replicas: 2}, Temporary},
+		{ChildSpec{RestartType: Transient, Replicas: 2}, Permanent},
+		{ChildSpec{RestartType: Temporary, Pool: &Pool{Max: 2}}, Permanent},
+	} {
+		if got := (Spec{Children: []ChildSpec{c.child}}).Expand().Children[0].RestartType; got != c.want {
+			t.Errorf("%+v: got %s, want %s", c.child, got, c.want)
+		}
+	}
+}
+
+func TestUpdatePolicyOfASingleWorkerNeedsHowOrOrder(t *testing.T) {
+	policy := UpdatePolicy{Parallel: 1, Deadline: DefaultUpdateTime}
+	checkWorker(t, "update is for a supervisor or for the instances of one child", func(w *ChildSpec) { w.Update = &policy })
+	policy.Order = StopFirst
+	checkWorker(t, "", func(w *ChildSpec) { w.Update = &policy })
 }

@@ -80,3 +80,16 @@ func TestScaledSingleWorkerInheritsTheNearestUpdatePolicy(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
+
+func TestScaledReplicasAndPoolsKeepTheirSpec(t *testing.T) {
+	web, jobs := volumeUser("web", nil), volumeUser("jobs", nil)
+	web.Replicas, jobs.Pool = 2, &Pool{Max: 9}
+	s := nestedSpec(web, jobs)
+	sh := Shape{Scaled: map[string]Scaled{
+		"shop/inner/web":  {Path: "shop/inner/web", Size: 3, File: 2, Replicas: true},
+		"shop/inner/jobs": {Path: "shop/inner/jobs", Size: 3},
+	}}
+	if got := sh.WithScaledWorkers(s); !reflect.DeepEqual(got, s) {
+		t.Errorf("got %+v", got.Children[0].Children)
+	}
+}

@@ -77,3 +77,12 @@ func TestEachProgram(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestExpandSetsTheVersionOfTheOnlySecret(t *testing.T) {
+	s := good()
+	s.Children[0].Program.SecretEnv = map[string]string{"DB": "shop/db"}
+	shape := Shape{Secrets: []Secret{{"shop/db", 3}}}
+	if got := shape.Expand(s).Children[0].Program.SecretVersion; got != 3 {
+		t.Errorf("got version %d, want 3", got)
+	}
+}

@@ -62,3 +62,11 @@ func TestCheckStartsAfterNamesTheChild(t *testing.T) {
 		})
 	}
 }
+
+func TestNobodyWaitsUntilANamedPoolHasFinished(t *testing.T) {
+	web, tenants := startsAfter("web", "tenants"), startsAfter("tenants")
+	tenants.RestartType, tenants.Pool = Transient, &Pool{Max: 5, Named: true, RestartPolicy: DefaultRestartPolicy()}
+	checkSpec(t, nestedSpec(web, tenants), "")
+	web.StartsAfter[0].Until = UntilFinished
+	checkSpec(t, nestedSpec(web, tenants), "names can be added at any time")
+}
