@@ -124,3 +124,8 @@ func TestFailedUpdateNamesTheFault(t *testing.T) {
 		}
 	}
 }
+
+func TestTreeWithoutARolloutHasNoBaseline(t *testing.T) {
+	p := newPlayer(t, "t\n  a")
+	p.expect("true", p.tree.Baseline() == nil)
+}

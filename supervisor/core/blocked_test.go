@@ -99,3 +99,10 @@ func TestSecondStartChecksBlockedChild(t *testing.T) {
 	p.refresh()
 	p.must(tree.Start{Path: "shop"})
 }
+
+func TestStartWaitsForAnEarlierSiblingThatIsNotItsNeighbour(t *testing.T) {
+	p := newPlayer(t, "shop rest_for_one\n  a\n  b\n  c", "boot", "restart shop/a", "restart shop/c", "stopped shop/c", "stopped shop/a")
+	p.expect("running 2", p.child("shop/b").Phase, len(p.tree.Orders("n1")))
+	p.play("up shop/a")
+	p.expect("3", len(p.tree.Orders("n1")))
+}

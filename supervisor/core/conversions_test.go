@@ -84,3 +84,13 @@ func TestDeadlineIsExtendedUntilTheWorkerServes(t *testing.T) {
 	w.obeyUntilTrial()
 	w.expectStale(tree.ExtendDeadlines{})
 }
+
+func TestOnlyAWorkerThatGetsAMirrorWaitsForAnEarlyCopy(t *testing.T) {
+	w := runSingleWeb(t, conversionLevel, withData, withDatabase("db"))
+	w.must(tree.Edit{Spec: webSpec(0, withMirror(tree.MinMirror), withDatabase("db2"))})
+	for path, want := range map[string]bool{"t/web": true, "t/db": false, "t/none": false} {
+		if got := w.tree.WaitsForEarlyCopy(path); got != want {
+			t.Errorf("%s: got %v, want %v", path, got, want)
+		}
+	}
+}
