@@ -168,3 +168,39 @@ func TestStaleInputDoesNotFinishTheFirstDeploy(t *testing.T) {
 	_, err := p.step(tree.Advance{})
 	p.expect("stale unfinished", err, p.tree.compose.FirstDeploy)
 }
+
+func TestEditDuringTheFirstDeployIsACorrectionFromLevel6(t *testing.T) {
+	for level, want := range map[int]string{deployLevel - 1: "false", deployLevel: "true"} {
+		p := newProjectWith(t, level, "a")
+		p.playHistory("crash t/a, apply a run=2")
+		r, _ := p.tree.Rollout()
+		p.expect(want, r.Correction)
+	}
+}
+
+func TestRollbackOfACorrectionFinishesTheFirstDeployOnlyOnceItWorks(t *testing.T) {
+	p := newProjectWith(t, deployLevel, "a")
+	p.playHistory("crash t/a, apply a run=2, settle now, revert, settle now")
+	p.expect("unfinished", p.tree.compose.FirstDeploy)
+	p.playHistory("wait 10s")
+	p.expect("finished", p.tree.compose.FirstDeploy)
+}
+
+func TestMigrationsAreFoundAtAnyDepth(t *testing.T) {
+	p := newPlayerAt(t, deployLevel, `t
+  schema transient
+  g supervisor
+    db
+    seed transient starts_after=db:ready
+    api starts_after=seed:finished
+  web starts_after=schema:finished`)
+	p.expect("[t/g/seed t/schema]", appendMigrationPaths(nil, "t", p.tree.Spec().Children))
+}
+
+func TestServiceIsUnstartedUntilOneOfItsInstancesStarts(t *testing.T) {
+	p := newPlayerAt(t, deployLevel, "t\n  db\n  web replicas=2 starts_after=db:ready", "start", "place t/db n1", "up t/db")
+	second := p.inspect("t/web/2").n
+	p.expect("true", second.isServiceUnstarted())
+	p.play("place t/web/1 n1")
+	p.expect("false", second.isServiceUnstarted())
+}

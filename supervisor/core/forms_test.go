@@ -1,6 +1,7 @@
 package core
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -90,4 +91,27 @@ func TestFormerWorkersEndInOneOrder(t *testing.T) {
 	if len(here) < 3 || !slices.Equal(here, there) {
 		t.Errorf("they end in the order %v, and after a restore in the order %v", here, there)
 	}
+}
+
+func TestPausedChildChangesItsFormOnlyWithoutAProcess(t *testing.T) {
+	p := newPlayer(t, "t\n  a\n  b", "boot", "rest t/b")
+	spec, err := parseSpec("t\n  a\n  b replicas=2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.expect("true", errors.Is(p.tree.CanEdit(tree.Edit{Spec: spec}), tree.ErrRefused))
+
+	p.play("crash t/b")
+	p.must(tree.Edit{Spec: spec})
+	p.expect("true paused", p.inspect("t/b").OwnPause() != nil, p.inspect("t/b/1").Phase())
+}
+
+func TestNewFormKeepsTheHistoryOfTheChild(t *testing.T) {
+	p := newPlayer(t, "t\n  a", "boot")
+	p.edit("t\n  a replicas=2")
+	var verdicts []tree.Verdict
+	for _, d := range p.tree.History("t/a") {
+		verdicts = append(verdicts, d.Verdict)
+	}
+	p.expect("[start place up restart]", verdicts)
 }

@@ -50,3 +50,8 @@ func TestKinAndInOrder(t *testing.T) {
 	p.expect("", p.tree.Kin("shop/s/web")+p.tree.Kin("shop/x"))
 	p.expect("true false false false", p.tree.InOrder("shop/s/web/1"), p.tree.InOrder("shop/s"), p.tree.InOrder("shop/a"), p.tree.InOrder("shop/x"))
 }
+
+func TestOnlyTheInstancesOfANamedPoolAreNamed(t *testing.T) {
+	p := newPlayerAt(t, 8, "t\n  p named=5\n  r replicas=2", "start", "names t/p add=(a)")
+	p.expect("true false false", p.inspect("t/p/a").Named(), p.inspect("t/p").Named(), p.inspect("t/r/1").Named())
+}

@@ -54,3 +54,13 @@ func TestOtherMovesOfAJobAreRefused(t *testing.T) {
 		})
 	}
 }
+
+// Trees that come after a job restart when Begun changes.
+func TestJobBeginsAgainWhenItIsScheduledButNotForARun(t *testing.T) {
+	p := newPlayerAt(t, 8, "t\n  j schedule=manual", "start")
+	first := p.tree.Dependency("t/j").Begun
+	p.play("run-job t/j", "settle now", "exit t/j")
+	p.expect("true", p.tree.Dependency("t/j").Begun == first)
+	p.play("stop t/j", "start t/j")
+	p.expect("true", p.tree.Dependency("t/j").Begun > first)
+}

@@ -115,3 +115,12 @@ func TestMigrationInItsBackoffProtectsOnlyWhileItIsKept(t *testing.T) {
 	p.play(loseMigration)
 	p.expect("true", p.tree.compose.isProtected(db))
 }
+
+func TestLevel5SetsALostMigrationAsideLikeOtherWorkers(t *testing.T) {
+	for level, want := range map[int]string{deployLevel - 1: "true false", deployLevel: "false true"} {
+		p := newProjectWith(t, level, "m transient; web starts_after=m:finished")
+		p.play("lose n1 tied=(t/m)")
+		l := p.inspect("t/m").n.life
+		p.expect(want, l.Kept != nil, l.Stranded)
+	}
+}

@@ -62,3 +62,32 @@ func TestRollingRestartPlansNothingForAStoppedWorker(t *testing.T) {
 	workers := p.tree.operator.workersToRestartInTurns(p.tree.nodes.byPath["shop/db"], tree.Restart{Rolling: true})
 	p.expect("1 shop/db/1", len(workers), workers[0].path)
 }
+
+func TestDueTimeThatAKeptRunSkippedIsMadeUpAfterALongWait(t *testing.T) {
+	p := newPlayerAt(t, keptJobsLevel, "t\n  j schedule=@hourly temporary volume", "start", "due t/j", "settle now")
+	job := p.inspect("t/j").n.job
+	p.play("lose n1 tied=(t/j)", "due t/j")
+	p.expect("1 0", job.Skipped, len(job.Queue))
+	p.play("at 1h", "kept n1 end=(t/j)")
+	p.expect("1", len(job.Queue))
+}
+
+func TestWhichLostRunsWouldBeReplaced(t *testing.T) {
+	const run = "run-job t/a, settle now"
+	for name, c := range map[string]struct{ children, steps, want string }{
+		"a worker":                    {"a", "wait 1s", "true"},
+		"a path without a worker":     {"b", "wait 1s", "true"},
+		"a paused worker":             {"a", "rest t/a", "false"},
+		"a migration":                 {"a transient; b starts_after=a:finished", "wait 1s", "false"},
+		"a job with a retry left":     {"a schedule=manual max_restarts=1", run, "true"},
+		"a job in its last attempt":   {"a schedule=manual max_restarts=1", run + ", crash t/a, settle now", "false"},
+		"a job that is not retried":   {"a schedule=manual temporary", run, "false"},
+		"a job with a run that waits": {"a schedule=manual temporary overlap=queue", run + ", run-job t/a", "true"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProjectWith(t, keptJobsLevel, c.children)
+			p.playHistory(c.steps)
+			p.expect(c.want, p.tree.WouldBeReplaced("t/a"))
+		})
+	}
+}
