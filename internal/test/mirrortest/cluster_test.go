@@ -193,11 +193,17 @@ func (c *cluster) treeFile() string { return filepath.Join(c.dir, "t.yaml") }
 // applyTree applies the tree "t" with these children, and does not wait for them.
 func (c *cluster) applyTree(children ...string) {
 	c.t.Helper()
+	c.command("apply", c.writeTree(children...))
+}
+
+// writeTree writes the file of the tree "t", and returns its path.
+func (c *cluster) writeTree(children ...string) string {
+	c.t.Helper()
 	path := c.treeFile()
 	check(c.t, os.WriteFile(path, []byte("edition: 2\nname: t\nchildren:\n"+strings.Join(children, "")), 0o644))
 	_, err := c.tryCommand("validate", path)
 	check(c.t, err)
-	c.command("apply", path)
+	return path
 }
 
 // waitForVolumes waits until the cluster has volumes, and holds is true for all of them.

@@ -75,7 +75,7 @@ func TestConversionGrowthExportAndImport(t *testing.T) {
 	c.repairEverything()
 
 	t.Log("a mirror becomes a plain volume")
-	c.applyTree(sqlite.child(""))
+	c.command("apply", c.writeTree(sqlite.child("")), "--yes")
 	c.waitForVolumes("the volume is plain", isPlain)
 	w.checkNothingIsLost()
 
