@@ -3,6 +3,7 @@ package core
 import (
 	"fmt"
 	"testing"
+	"time"
 )
 
 func TestEarlyRetryFollowsStartsAfter(t *testing.T) {
@@ -68,5 +69,21 @@ func TestNewRetryMaxStartsNoChildThatHasEnded(t *testing.T) {
 		p.edit(fmt.Sprintf(spec, "30s"))
 		p.play("settle")
 		p.expect(want, p.tree.nodes.byPath["t/a"].life.Phase, p.tree.nodes.byPath["t/s/c"].life.Phase)
+	}
+}
+
+func TestRemovedWorkerLosesItsSeriesOfRetries(t *testing.T) {
+	p := newPlayerAt(t, dependencyLevel, "t max=0\n  db\n  web on_exhausted=30s retry_max=5m", "boot", "crash t/web", "settle")
+	web := p.inspect("t/web").n
+	p.expect("true 1", web.latestRetry() != nil, len(p.tree.retries.retrying))
+	p.edit("t max=0\n  db")
+	p.expect("false 0", web.latestRetry() != nil, len(p.tree.retries.retrying))
+}
+
+func TestWorkerEndsItsRetriesByStayingUpForThePeriodOfItsRestartLimit(t *testing.T) {
+	for uptime, want := range map[time.Duration]string{9 * time.Second: "1m0s", 10 * time.Second: "30s"} {
+		p := newPlayerAt(t, dependencyLevel, "t max=0 in=10s\n  web on_exhausted=30s retry_max=5m", "boot", "crash t/web", "settle")
+		p.play(fmt.Sprint("at ", p.now+uptime), "crash t/web")
+		p.expect(want, p.tree.Retrying()[0].At-p.now)
 	}
 }

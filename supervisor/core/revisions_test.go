@@ -128,3 +128,18 @@ func TestRollbackSpec(t *testing.T) {
 	p.apply("v2", tree.Edit{})
 	p.expect("[v1]", p.tree.RollbackSpec().Children[0].Program.Argv)
 }
+
+func TestWorkerHasThePreviousRevisionUntilItsTurn(t *testing.T) {
+	p := newPlayerAt(t, admissionLevel, "t update=1:10s\n  a\n  b\n  c", "boot")
+	p.edit("t update=1:10s\n  a run=2\n  b run=2\n  c")
+	p.expect("2 1 2", p.child("t/a").Revision, p.child("t/b").Revision, p.child("t/c").Revision)
+}
+
+func TestInstanceAddedDuringRolloutGetsThePreviousRevisionFromLevel2(t *testing.T) {
+	for level, want := range map[int]string{admissionLevel - 1: "[2]", admissionLevel: "[v1]"} {
+		p := newPlayerAt(t, level, "t update=1:10s\n  web pool=2:3", "boot")
+		p.edit("t update=1:10s\n  web pool=2:3 run=2")
+		p.play("scale t/web 3")
+		p.expect(want, p.tree.Program("t/web/3").Argv)
+	}
+}
