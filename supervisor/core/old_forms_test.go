@@ -191,3 +191,11 @@ func TestOldFormWithANewInstanceGivesWayInTheNextStep(t *testing.T) {
 	p.play("advance")
 	p.expect("true", p.tree.nodes.byPath["t/web"].isWorker())
 }
+
+func TestShapeHasTheOldFormUntilTheMigrationHasFinished(t *testing.T) {
+	p := newProjectWith(t, deployLevel, "m transient; web starts_after=m:finished")
+	p.playHistory("exit t/m, settle now, apply m transient run=2; web replicas=2 starts_after=m:finished, settle now")
+	p.expect("0", len(p.tree.Shape().Children[1].Children))
+	p.playHistory("exit t/m, settle now")
+	p.expect("2", len(p.tree.Shape().Children[1].Children))
+}

@@ -250,3 +250,32 @@ func TestRollbackDoesNotWaitForAServiceThatHasNotServed(t *testing.T) {
 		p.expect("<nil> [3]", p.tree.updates.rollout, p.tree.nodes.byPath["t/web"].spec.Program.Argv)
 	}
 }
+
+func TestWhichServicesAnUpdateListsAsServed(t *testing.T) {
+	for name, c := range map[string]struct{ steps, want string }{
+		"both have just come up":      {"apply web run=2; side", "[t/side t/web]"},
+		"a revert keeps the list":     {"restart t/side, apply web run=2; side, revert", "[t/web]"},
+		"only the new program serves": {"restart t/side, apply web; side run=2, settle now, apply web; side run=3", "[t/web]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProjectWith(t, servedLevel, "web; side")
+			p.playHistory(c.steps)
+			p.expect(c.want, p.tree.State().Rollout.Served)
+		})
+	}
+}
+
+func TestOldCorrectionCountsAllServicesAsFailingOnceTheLevelHasRisen(t *testing.T) {
+	p := newProjectWith(t, servedLevel-1, "web; side")
+	p.playHistory("restart t/side, apply web run=2; side run=2")
+	web := p.inspect("t/web").n
+	p.expect("[] false", p.tree.State().Rollout.Served, p.tree.trials.wasFailing(web))
+	p.playHistory("level 8, wait 1s")
+	p.expect("true", p.tree.trials.wasFailing(web))
+}
+
+func TestOldUpdateOfATreeFileCountsNoWorkerAsFailing(t *testing.T) {
+	p := newShop(t, servedLevel, "web")
+	p.playHistory("apply web run=2, level 8, wait 1s")
+	p.expect("[] false", p.tree.State().Rollout.Served, p.tree.trials.wasFailing(p.inspect("t/web").n))
+}

@@ -51,3 +51,23 @@ func TestBackends(t *testing.T) {
 	p.play("settle")
 	backends("shop", "[] false")
 }
+
+func TestCloseListenAppliesOnlyToATreeWithAFixedPort(t *testing.T) {
+	for listen, want := range map[int]string{0: "false false", 3000: "true true"} {
+		p := newPlayerAt(t, NewestLevel, "shop\n  a", "start")
+		spec, _ := parseSpec("shop\n  a port=80")
+		spec.Children[0].Program.Ports[0].Listen = listen
+		p.must(tree.Edit{Spec: spec, By: "ann"})
+		p.expect("false", p.tree.ClosesListen())
+		before := p.tree.Digest(jsonHasher{t})
+		p.tree.CloseListen()
+		p.expect(want, p.tree.ClosesListen(), p.tree.Digest(jsonHasher{t}) != before)
+	}
+}
+
+func TestFixedPortsStayClosedAfterAnApplyWithoutThem(t *testing.T) {
+	p := newPlayerAt(t, NewestLevel, "shop\n  a", "start")
+	p.tree.closesListen = true
+	p.tree.CloseListen()
+	p.expect("true", p.tree.ClosesListen())
+}
