@@ -60,7 +60,7 @@ func TestAppEtcd(t *testing.T) {
 func (e *etcdSite) writeProject(version string) {
 	text := guide.Read(e.T, etcdGuide, "Describe the members").File("compose.yaml")
 	text = regexp.MustCompile(`image: .*`).ReplaceAllString(text, "image: docker-archive:etcd-"+version+".tar")
-	text = regexp.MustCompile(`(?m)^  etcd(\d):$`).ReplaceAllString(text, "$0\n    ports: ['2379$1:2379']")
+	text = regexp.MustCompile(`(?m)^  etcd(\d):$`).ReplaceAllString(text, "$0\n    ports: ['0.0.0.0:2379$1:2379']")
 	e.writeSource("compose.yaml", text)
 }
 
