@@ -168,3 +168,14 @@ func TestErrorsOnlyHaltWhileAnotherChildIsDown(t *testing.T) {
 		t.Errorf("the rollout is %+v", r)
 	}
 }
+
+func TestNewEncryptedValueCountsAsNewCodeBelowLevel4(t *testing.T) {
+	const database = "t update=1:10s:revert\n  db volume secret_env=t/@"
+	for level, want := range map[int]string{finishedLevel - 1: "halted", finishedLevel: "reverting"} {
+		p := newPlayerAt(t, level, database+"a", "boot")
+		p.edit(database + "b")
+		p.play("settle now")
+		p.must(tree.FailUpdate{Path: "t/db", Epoch: p.epoch("t/db"), Errors: 7, Requests: 9})
+		p.expect(want, p.tree.updates.rollout.Phase)
+	}
+}

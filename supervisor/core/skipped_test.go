@@ -64,3 +64,28 @@ func TestUpdateWaitsForAFinishedWorkerThatRunsAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestRevisionRecordsWhetherAWorkerHasFinishedWithIt(t *testing.T) {
+	for name, c := range map[string]struct{ children, steps, want string }{
+		"all instances have finished": {"m transient replicas=2", "exit t/m/1, exit t/m/2", "map[t/m:true]"},
+		"one instance still runs":     {"m transient replicas=2", "exit t/m/2", "map[t/m:false]"},
+		"it is being updated":         {"m transient", "exit t/m, apply m transient run=2", "map[t/m:false]"},
+		"it waits for its update": {"db; m transient starts_after=db:ready",
+			"exit t/m, apply db run=2; m transient run=2 starts_after=db:ready", "map[t/m:false]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newShop(t, finishedLevel, c.children)
+			p.playHistory(c.steps + ", apply other")
+			versions := p.tree.Versions()
+			p.expect(c.want, versions[len(versions)-1].Finished)
+		})
+	}
+}
+
+func TestRollbackSkipsAFinishedWorkerFromLevel4(t *testing.T) {
+	for level, want := range map[int]string{finishedLevel - 1: "[]", finishedLevel: "[t/m]"} {
+		p := newShop(t, level, "m transient")
+		p.playHistory("exit t/m, apply m transient run=2, settle now, exit t/m, revert-to 1")
+		p.expect(want, p.tree.Skipped())
+	}
+}

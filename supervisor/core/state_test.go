@@ -84,3 +84,39 @@ func TestFromStateDropsPlansOfLeavingWorkers(t *testing.T) {
 		t.Errorf("%s still has a plan", planned[0].path)
 	}
 }
+
+func TestRestoredTreeHasTheSameState(t *testing.T) {
+	for name, c := range map[string]struct{ spec, steps string }{
+		"a failed tree waits for its retry": {"t max=0 retry_after=10s retry_max=1m\n  a", "boot, at 1s, crash t/a"},
+		"a worker waits for its retry":      {"t\n  a max_restarts=0 on_exhausted=10s retry_max=1m", "boot, crash t/a"},
+		"the tree is being deleted":         {"t\n  a", "boot, delete"},
+		"a pool has named instances":        {"t\n  users named=5", "start, names t/users add=(ann,bob)"},
+		"another tree has gone down":        {"t after=base\n  a", "dependency base up, boot, dependency base"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPlayerAt(t, 8, c.spec, strings.Split(c.steps, ", ")...)
+			saved := encode(t, p.tree)
+			p.expect(saved, encode(t, restore(t, saved)))
+		})
+	}
+}
+
+func TestRestoreKeepsCheckedAnswersClosedPortsAndDepartures(t *testing.T) {
+	p := newPlayerAt(t, 8, "t\n  a", "start")
+	s := p.tree.State()
+	s.CheckedAnswers, s.ClosesListen, s.Nodes[0].Departure = new(3), true, &departure{Node: "n2"}
+	saved := marshal(t, s)
+	p.expect(saved, encode(t, restore(t, saved)))
+}
+
+func TestRestoredTreeStartsIfItsDependencyIsUp(t *testing.T) {
+	p := newPlayerAt(t, 8, "t after=base\n  a", "dependency base up", "restore", "start", "settle")
+	p.expect("running", p.child("t/a").Phase)
+}
+
+func TestRestoredTreeHoldsALeaseUntilItsExclusiveWorkerHasStopped(t *testing.T) {
+	p := newPlayerAt(t, 8, "t\n  a exclusive", "boot", "restore")
+	p.expect("true", p.tree.Leased("n1"))
+	p.play("stop t/a", "stopped t/a")
+	p.expect("false", p.tree.Leased("n1"))
+}

@@ -144,3 +144,9 @@ func TestWaitForAClientEndsInAnotherCluster(t *testing.T) {
 	_, err := restored.Step(tree.NodeLost{Node: "elsewhere"}, tree.Stamp{Index: 100, Time: time.Second})
 	p.expect("<nil> true 0s false", err, restored.Gone(), pair(restored.NextAt()))
 }
+
+func TestStopWaitsForClientsFromLevel7(t *testing.T) {
+	for level, want := range map[int]string{dependencyLevel - 1: "db web", dependencyLevel: "web"} {
+		newPlayerAt(t, level, clientPair, "boot", "stop t").expectSignalled(want)
+	}
+}

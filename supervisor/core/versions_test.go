@@ -113,3 +113,21 @@ func TestDropVersions(t *testing.T) {
 		t.Error("the digest is not that of the remaining revisions")
 	}
 }
+
+func TestOldestRevisionsAreDroppedBeyondTheSizeLimit(t *testing.T) {
+	const half = maxVersionBytes / 2
+	for _, c := range []struct{ sizes, want []int }{
+		{[]int{half, half}, []int{1, 2}},
+		{[]int{half, half + 1}, []int{2}},
+		{[]int{1, 1, 1, maxVersionBytes}, []int{4}},
+	} {
+		tr := new(Tree)
+		for i, size := range c.sizes {
+			tr.revisions.versions = append(tr.revisions.versions, Version{Number: i + 1, Size: size})
+		}
+		tr.revisions.dropOldVersions()
+		if got := numbers(tr); !slices.Equal(got, c.want) {
+			t.Errorf("with the sizes %v, got the revisions %v, want %v", c.sizes, got, c.want)
+		}
+	}
+}

@@ -142,3 +142,14 @@ func TestOnlyAGrowingMirrorNeedsNoRestart(t *testing.T) {
 		w.expectOrder("t/web", c.want)
 	}
 }
+
+func TestOnlyAFirstStartWaitsForTheRemovedUserOfAVolume(t *testing.T) {
+	for level, want := range map[int]string{finishedLevel - 1: "true true", finishedLevel: "false true"} {
+		p := newPlayerAt(t, level, "t\n  db shared=data\n  backup shared=data", "boot")
+		p.edit("t\n  sql shared=data\n  backup shared=data")
+		p.play("place t/sql n1", "crash t/backup")
+		_, _, startsFirstTime := p.tree.Order("t/sql")
+		_, _, restarts := p.tree.Order("t/backup")
+		p.expect(want, startsFirstTime, restarts)
+	}
+}
