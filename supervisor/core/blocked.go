@@ -12,8 +12,6 @@ import (
 
 // orderQueue has the lives that wait for their order to start or to stop. releaseOrders empties it.
 type orderQueue struct {
-	*basics
-
 	// due has the children whose order may be due. Children that must wait for others are in
 	// blocked. blockedEntries counts the entries there, some of which are outdated.
 	due            []*node

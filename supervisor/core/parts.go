@@ -21,7 +21,6 @@ func (b *basics) connectBasics() {
 func (t *Tree) connectState() {
 	b := &t.basics
 	t.hosts = hostIndex{basics: b, named: &t.named}
-	t.queue = orderQueue{basics: b}
 	t.reservations = reservations{basics: b}
 	t.retries = retries{basics: b}
 	t.plans = plans{basics: b, hosts: &t.hosts, retries: &t.retries}
