@@ -43,7 +43,7 @@ suite lint 1 '' .
 when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer internal/relay internal/test/compat"
 suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
-suite compat/live 15 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
+suite compat/live 20 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
 race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/decide|internal/test/simtest)(/|$)'
 race_tools='/(internal/test|jepsen-lite)/'
 # The suites above run the tests of the documentation too.
@@ -52,7 +52,7 @@ race_row core 11 ONLY="$race_core"
 race_row others 9 SKIP="$race_core|$race_tools"
 when='has_turn 2' race_row tools 8 ONLY="$race_tools" SKIP="$race_core"
 suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
-for part in 1 2; do # the minutes are for changes to half of the core
+for part in 1 2; do # the minutes are for changes to the whole core
 	suite "mutation/$part" 10 '' "$core internal/test/mutation" run_make mutation PART="$part/2" SINCE="${mutate_since-$newest}"
 done
 when='has_turn 0' suite bugs 10 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
@@ -60,13 +60,13 @@ suite otp 4 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
 when='has_turn 1' suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
 chaos_paths="$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml"
-suite chaos-scripts/faults 12 "$tools" "$chaos_paths" chaos_faults
-suite chaos-scripts/random 10 "$tools" "$chaos_paths" chaos_random
+suite chaos-scripts/faults 16 "$tools" "$chaos_paths" chaos_faults
+suite chaos-scripts/random 8 "$tools" "$chaos_paths" chaos_random
 suite test-cgroup 2 "$uml $containers procps python3" "$processes internal/node internal/agent internal/status/usage internal/network internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes internal/node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
 when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug"
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
-suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
+suite test-ports 13 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster $images internal/relay examples internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
 	"$images fsm internal/decide internal/model internal/process internal/test/daemontest internal/test/restserver"
@@ -83,10 +83,10 @@ app_row() {
 		docs/guides/replicated-services.md" \
 		run_make test-app "${@:3}"
 }
-app_row orders 10 ONLY=.
+app_row orders 12 ONLY=.
 app_row projects 13 SKIP='^TestApp(Etcd|WordPress)?$'
 app_row wordpress 15 ONLY=wordpress
-app_row etcd 7 ONLY=etcd
+app_row etcd 5 ONLY=etcd
 deploys_paths="$cluster $processes $commands $images $importer internal/relay internal/test/deploytest"
 previous=bin/compat/$newest/selfware-node
 suite test-deploys/plain 12 "$containers git sqlite3" "$deploys_paths" run_make test-deploys
@@ -98,11 +98,11 @@ mirror_row() {
 		internal/test/mirrortest internal/test/wordpress' \
 		run_make test-mirror ONLY="$3"
 }
-mirror_row basics 9 'FailoverReturn|FreezeEndsWithTheLease|StoredMirror'
+mirror_row basics 12 'FailoverReturn|FreezeEndsWithTheLease|StoredMirror'
 when=$mirrors_changed mirror_row random 17 'RandomFaults'
 when=$mirrors_changed mirror_row profiles 16 'Profile|LongFreeze|StatusAndBackup'
 when=$mirrors_changed mirror_row kernel 19 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
-when=$mirrors_changed mirror_row operations 19 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
+when=$mirrors_changed mirror_row operations 11 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
 when=$mirrors_changed mirror_row protection 12 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
