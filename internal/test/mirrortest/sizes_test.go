@@ -89,7 +89,7 @@ func TestEarlyCopySkippedZerosAndSnapshots(t *testing.T) {
 	home.cutPower()
 	c.waitUntilHomeIs(standby)
 	w.checkNothingIsLost()
-	c.applyTree(sqlite.child(""))
+	c.command("apply", c.writeTree(sqlite.child("")), "--yes")
 	c.waitForVolumes("the volume is plain", isPlain)
 	w.checkNothingIsLost()
 	standby.run("! dmsetup info selfware0 && ! grep 'while it is in use' /run/system/log")
