@@ -103,7 +103,7 @@ when=$mirrors_changed mirror_row random 17 'RandomFaults'
 when=$mirrors_changed mirror_row profiles 16 'Profile|LongFreeze|StatusAndBackup'
 when=$mirrors_changed mirror_row kernel 19 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
 when=$mirrors_changed mirror_row operations 11 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
-when=$mirrors_changed mirror_row protection 12 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
+when=$mirrors_changed mirror_row protection 14 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
 	'api view deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
