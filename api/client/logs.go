@@ -113,7 +113,7 @@ func (l *logFollower) readLog(ctx context.Context, opt LogOptions) error {
 func (l *logFollower) followOnce(ctx context.Context) (began bool, err error) {
 	opt := l.opt
 	if l.progress != nil {
-		opt = l.progress[l.node].resume(opt)
+		opt = l.progress[l.node].prepareResume(opt)
 	}
 	res, r, err := l.openLog(ctx, opt)
 	if err != nil {
@@ -137,7 +137,7 @@ func (l *logFollower) followOnce(ctx context.Context) (began bool, err error) {
 // switchToNode reads the rest of the log on the previous node, unless the cluster cannot get it. The next request is for the
 // lines on the new node.
 func (l *logFollower) switchToNode(ctx context.Context, node string) error {
-	rest := l.progress[l.node].resume(l.opt)
+	rest := l.progress[l.node].prepareResume(l.opt)
 	rest.Follow, rest.Node = false, l.node
 	err := l.readLog(ctx, rest)
 	if _, isProblem := errors.AsType[*apitype.Problem](err); err != nil && !isProblem {

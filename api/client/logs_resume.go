@@ -38,8 +38,8 @@ func newLogProgress(began time.Time) *logProgress {
 	return &logProgress{began: began, oldest: began, newest: began, sources: make(map[string]*sourceProgress)}
 }
 
-// resume returns the options with which a new connection gets every line that has not been delivered.
-func (p *logProgress) resume(opt LogOptions) LogOptions {
+// prepareResume returns the options with which a new connection gets every line that has not been delivered.
+func (p *logProgress) prepareResume(opt LogOptions) LogOptions {
 	since := p.newest.Add(-min(resumeOverlap, p.newest.Sub(p.oldest)))
 	for _, s := range p.sources {
 		s.read, s.isRepeating = logPosition{}, true

@@ -154,8 +154,8 @@ func numbers(file string) (list []int, err error) {
 	return list, err
 }
 
-// try runs the tests that reach a mutant until one fails, and returns its fate.
-func (l *lab) try(m *mutant) fate {
+// tryMutant runs the tests that reach a mutant until one fails, and returns its fate.
+func (l *lab) tryMutant(m *mutant) fate {
 	if len(l.reach[m.id]) == 0 {
 		return unreached
 	}

@@ -109,7 +109,7 @@ func check(o options) (tally, error) {
 			fates[i] = survived // it would go through every test that reaches it
 			return
 		}
-		fates[i] = l.try(m)
+		fates[i] = l.tryMutant(m)
 		if !fates[i].caught() && !known[m.key()] {
 			fmt.Printf("%v: %s\n%s\n", m.pos, fates[i], m.key())
 		}

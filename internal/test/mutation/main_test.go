@@ -47,7 +47,7 @@ func TestFates(t *testing.T) {
 	}
 	got := make(map[string]fate)
 	for _, m := range mutants {
-		got[m.key()] = l.try(&m)
+		got[m.key()] = l.tryMutant(&m)
 	}
 	if !maps.Equal(got, fatesOfSample) {
 		for _, key := range slices.Sorted(maps.Keys(got)) {
