@@ -203,7 +203,7 @@ func detectNodeLoss(t Times, s Seen) (reason string, lost bool) {
 	// session, gossip's verdict counts only after Times.Grace.
 	dead := (s.Dead || s.Left) && (s.Session || s.DeadFor >= t.Grace)
 	switch {
-	case s.Returns && s.Gone > 0 && s.Gone < t.Return:
+	case s.Returns && s.Gone > 0 && s.Gone < max(t.Return, t.Silence):
 		return "", false // it restarts as announced, and its children keep running
 	case s.Bye && s.Gone > 0:
 		return textutil.NodeStopped, true

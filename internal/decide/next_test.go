@@ -305,6 +305,8 @@ func TestPatientProfileWaitsForAnOutage(t *testing.T) {
 		{Seen{Worker: true, Silent: 20*time.Second - 1}, false},
 		{Seen{Worker: true, Silent: 20 * time.Second}, true},
 		{Seen{Gone: 250 * time.Millisecond, Stayed: true, Refused: true}, true},
+		{Seen{Bye: true, Returns: true, Gone: 18*time.Second - 1}, false},
+		{Seen{Bye: true, Returns: true, Gone: 18 * time.Second}, true},
 	} {
 		s := newState(t)
 		s.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})

@@ -20,7 +20,7 @@ type Times struct {
 	// Grace is how long a node has to come back after its agent process exited.
 	Grace time.Duration
 	// Return is used instead of Grace if the agent announced that it comes back, as in an
-	// upgrade.
+	// upgrade. If Silence is longer, the leader waits that long, because the machine may also pause during an upgrade.
 	Return time.Duration
 	// Silence is the shortest time without a message after which a node that gossip considers dead is
 	// lost. In lan this leaves room for a pause of 2 s and the round trips of a new connection, 200 ms

@@ -78,6 +78,21 @@ func TestPatientKeepsAllRuns(t *testing.T) {
 	}
 }
 
+// TestPatientWaitsForASlowUpgrade pauses a machine just after its new agent has started. It takes a follower, because a new
+// leader would probe the port of the previous leader, which only a real keeper holds open during an upgrade.
+func TestPatientWaitsForASlowUpgrade(t *testing.T) {
+	runWithExclusiveOnEach(t, gossip.Patient, func(s *sim, paths []string) {
+		m := s.followers()[0]
+		s.reload(m)
+		resume := s.injectMachineFault(m, Fault{What: "freeze"})
+		time.Sleep(15 * time.Second)
+		resume()
+		time.Sleep(30 * time.Second)
+		s.checkFirstRuns(append(paths, ordinaryChildren...))
+		s.noLoss()
+	})
+}
+
 // reload replaces the agents of some machines at once, as `systemctl reload` does.
 func (s *sim) reload(machines ...*machine) {
 	for _, m := range machines {
