@@ -99,7 +99,11 @@ func (s *scene) resize(size int) {
 // maxWebInstances is more than any size of web, with its extra instances.
 const maxWebInstances = 10
 
-// countAvailable returns how many instances of a child serve, or have failed too recently for the leader to know.
+// failingAfter is how long an instance must have been out of service before a rollback, so that the rollback does not wait for it.
+const failingAfter = 10 * time.Second
+
+// countAvailable returns how many instances of a child serve, or have failed too recently for the leader to know. In an
+// operator's rollback, it also counts those that were failing before.
 func (s *scene) countAvailable(child string) int {
 	available, unnoticed := make(map[string]bool), reportTime
 	if s.now-s.machineFaultAt < detectionTime {
@@ -110,8 +114,10 @@ func (s *scene) countAvailable(child string) int {
 			available[p.path] = true
 		}
 	}
+	_, isRollingOut := s.activeRollout()
 	for path, at := range s.failedAt { // order-free: a set is filled
-		if strings.HasPrefix(path, child+"/") && s.now-at < unnoticed {
+		wasFailing := isRollingOut && s.rollbackBeganAt-at >= failingAfter
+		if strings.HasPrefix(path, child+"/") && (s.now-at < unnoticed || wasFailing) {
 			available[path] = true
 		}
 	}

@@ -3,6 +3,7 @@ package simulate
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -124,7 +125,10 @@ func (s *scene) rollBack() {
 	if _, active := s.activeRollout(); !active {
 		revert.Version = 1
 	}
-	s.submit(fmt.Sprintf("roll back to revision %d", revert.Version), verbCommand(revert), s.liftLimitsOfGoodChanges)
+	s.submit(fmt.Sprintf("roll back to revision %d", revert.Version), verbCommand(revert), func() {
+		s.rollbackBeganAt = s.now
+		s.liftLimitsOfGoodChanges()
+	})
 }
 
 func verbCommand(v fsm.Verb) fsm.Command { return fsm.Command{Type: fsm.TypeVerb, Verb: &v} }
@@ -255,9 +259,15 @@ func (s *scene) repair() {
 		s.setSecret("")
 	}
 	flaws := s.changes[s.release.web].flaw + s.changes[s.release.mailer].flaw + s.changes[s.release.migration].flaw
-	if _, active := s.activeRollout(); active && flaws != "" {
+	if _, active := s.activeRollout(); flaws != "" && (active || s.hasLeftWorkerBehind()) {
 		s.update("", false)
 	}
+}
+
+// hasLeftWorkerBehind reports whether an update went on without a worker that was failing before it. That worker keeps the new
+// revision, even if it has a flaw.
+func (s *scene) hasLeftWorkerBehind() bool {
+	return slices.ContainsFunc(s.report.Events, func(e Event) bool { return strings.HasPrefix(e.Text, "the update goes on without") })
 }
 
 // resumeIfHalted resumes a halted update, and starts a tree that was allowed to give up.

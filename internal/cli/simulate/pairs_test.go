@@ -100,6 +100,7 @@ type scene struct {
 	dbLostWithNode               bool
 	machineFaultAt, portClosedAt time.Duration
 	fileWrittenAt                time.Duration
+	rollbackBeganAt              time.Duration
 	// mayGiveUp is set once a child has exceeded its restart limit in edition 1. P24 is not checked after that.
 	mayGiveUp bool
 
