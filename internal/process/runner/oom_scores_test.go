@@ -20,10 +20,11 @@ func TestChildWithoutVolumeHasItsOOMScoreAlsoAfterAnUpgrade(t *testing.T) {
 	pids := strings.Fields(g.output("c", "stdout", nil))
 	for _, word := range pids {
 		pid, _ := strconv.Atoi(word)
-		keeper, _ := oomscore.Read(g.keeper.pid)
-		if score, err := oomscore.Read(pid); score != oomscore.OfChild(keeper, false) {
-			t.Fatalf("the keeper has the score %d, and the child has %d, %v", keeper, score, err)
-		}
+		eventually(t, "the child has its score", func() bool { // the keeper has the child's score until its fork has returned
+			keeper, _ := oomscore.Read(g.keeper.pid)
+			score, _ := oomscore.Read(pid)
+			return score == oomscore.OfChild(keeper, false)
+		})
 		if err := os.WriteFile(oomscore.File(pid), []byte("999"), 0); err != nil { // as version 0.8 marked a leak
 			t.Fatal(err)
 		}
