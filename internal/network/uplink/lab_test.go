@@ -203,8 +203,9 @@ func (l lab) wantGuarded(router *host) {
 // describeMachine returns everything that an uplink may change.
 func (l lab) describeMachine() string {
 	l.Helper()
-	// The kernel may take a second to notice that a new link is up.
-	return l.runShell(`ip -4 -o addr; ip -4 route | sed 's/linkdown //'; grep . /proc/sys/net/ipv4/conf/*/forwarding
+	// The kernel may take a second to notice that a new link is up. A link may also disappear at any moment, and with it
+	// its files in /proc, so ip lists the settings of the links.
+	return l.runShell(`ip -4 -o addr; ip -4 route | sed 's/linkdown //'; ip -4 netconf | grep -o '.* forwarding o[nf]*'
 		nft --stateless list ruleset 2>/dev/null; cat /proc/net/ip_tables_names 2>/dev/null || true; ls /run`)
 }
 

@@ -12,8 +12,9 @@ import (
 )
 
 // describeMachine lists all that a node may change in the network of its machine. iptables cannot delete its empty chains.
+// grep fails if a link disappears while it reads.
 const describeMachine = `ip -br link | cut -d ' ' -f 1; ip -4 route show table all; ip rule; nft -s list ruleset | grep -v -E '^(table ip filter|\s*(chain [A-Z]+|type .*accept;|}|$))' || true
-	grep -r . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/forwarding /proc/sys/net/ipv4/conf/*/route_localnet`
+	grep -r . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/forwarding /proc/sys/net/ipv4/conf/*/route_localnet || true`
 
 func (s *site) waitForSameText(what, want string, describe func() string) {
 	s.T.Helper()
