@@ -41,7 +41,13 @@ func TestWordPressFailsOver(t *testing.T) {
 	c := newClusterWith(t, 2048, gossip.WAN) // an emulated guest that unpacks images would lose a short lease
 	c.importBlog()
 	wordpress.PageTimeout = patience
-	waitFor(t, "WordPress is installed", func() error { return wordpress.Install(t.Context(), c.guests[0].address()) })
+	waitFor(t, "WordPress is installed", func() error {
+		err := wordpress.Install(t.Context(), c.guests[0].address())
+		if err != nil {
+			t.Logf("cannot install WordPress yet: %v", err)
+		}
+		return err
+	})
 	var articles []wordpress.Article
 	addArticle := func(g *guest) {
 		waitFor(t, "WordPress accepts an article", func() error {

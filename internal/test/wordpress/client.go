@@ -80,14 +80,15 @@ func (a Article) ReadFrom(ctx context.Context, ip string) (release string, err e
 	return release, nil
 }
 
-// Install fills in the form that a new blog shows.
+// Install fills in the form that a new blog shows. It can be called again after an error: on a slow machine, nginx gives up
+// after a minute, while PHP goes on and completes the installation.
 func Install(ctx context.Context, ip string) error {
 	form := url.Values{
 		"weblog_title": {"Blog"}, "admin_email": {"editor@blog.example"}, "user_name": {blogUser},
 		"admin_password": {blogPassword}, "admin_password2": {blogPassword},
 	}
 	page, _, err := RequestPage(ctx, "http://"+ip+"/wp-admin/install.php?step=2", "application/x-www-form-urlencoded", form.Encode())
-	if err == nil && !strings.Contains(page, "WordPress has been installed") {
+	if err == nil && !strings.Contains(page, "WordPress has been installed") && !strings.Contains(page, "Already Installed") {
 		return fmt.Errorf("the installation has failed:\n%s", page)
 	}
 	return err
