@@ -76,7 +76,7 @@ func (l *lab) measureIdleProcessorTime(ctx context.Context) error {
 
 // measureFreshNodeMemory measures newly started nodes, first idle and then with 600 children.
 func (l *lab) measureFreshNodeMemory(ctx context.Context) error {
-	if err := l.startFreshClusters(ctx, gossip.LAN); err != nil {
+	if err := l.startFreshClusters(ctx, gossip.DefaultProfile); err != nil {
 		return err
 	}
 	bare, err := startBareSupervisor(l.binary, superConfig{Argv: l.argv, Prefix: "bare"})

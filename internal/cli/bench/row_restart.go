@@ -27,14 +27,14 @@ type restartMethod struct {
 
 // rowRestart is row (a): it compares five methods of restarting one child, in turns.
 func (l *lab) rowRestart(ctx context.Context) error {
-	if err := l.ensureClusters(ctx, gossip.LAN); err != nil {
+	if err := l.ensureClusters(ctx, gossip.DefaultProfile); err != nil {
 		return err
 	}
 	block, err := findFreeAddressBlock()
 	if err != nil {
 		return err
 	}
-	sameLog := &bareCluster{binary: l.binary, dir: filepath.Join(l.baseline.dir, "guarded"), profile: gossip.LAN, ourLog: true}
+	sameLog := &bareCluster{binary: l.binary, dir: filepath.Join(l.baseline.dir, "guarded"), profile: gossip.DefaultProfile, ourLog: true}
 	defer sameLog.stop()
 	if err := sameLog.startNodes(ctx, block); err != nil {
 		return err
