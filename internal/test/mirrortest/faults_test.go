@@ -127,17 +127,26 @@ var faults = map[string]func(scene){
 // it repeats one. SELFWARE_MIRROR_FAULT selects the kinds that contain a text, and SELFWARE_MIRROR_DATABASE one database.
 func TestRandomFaults(t *testing.T) {
 	random, c := seed.Rand(t), newCluster(t)
+	var databases []database
 	var children []string
-	var writers []*writer
 	for _, d := range []database{sqlite, postgres, mariadb} {
 		if only := os.Getenv("SELFWARE_MIRROR_DATABASE"); only == "" || only == d.name {
-			children, writers = append(children, d.child(d.size)), append(writers, c.startWriter(d))
+			databases, children = append(databases, d), append(children, d.child(d.size))
 		}
 	}
 	c.applyTree(children...)
-	for _, w := range writers {
+	// No writer starts before all databases are set up, because it would leave an emulated guest too little time for initdb.
+	for _, d := range databases {
+		waitUntil(t, d.name+" listens", func() bool {
+			return slices.ContainsFunc(c.guests, func(g *guest) bool { return g.acceptsConnections(d.port) })
+		})
+	}
+	var writers []*writer
+	for _, d := range databases {
+		w := c.startWriter(d)
 		w.pause.Store(int64(200 * time.Millisecond))
 		w.waitForWrites()
+		writers = append(writers, w)
 	}
 	var kinds []string
 	for round := 1; round <= randomFaults; round++ {
