@@ -8,7 +8,7 @@ import (
 
 // wording are the functions that only put into words what was decided elsewhere.
 var wording = []string{
-	"Asked", "Budget.String", "Cause.Because", "Cause.endedOrFailed", "ChildEvent.Said", "Decision.InWords", "Decision.Word",
+	"Budget.String", "Cause.Because", "Cause.endedOrFailed", "ChildEvent.Said", "Decision.InWords", "Decision.Word",
 	"Epoch.String", "PauseStatus.String", "PauseStatus.Text", "Tree.NotUp", "node.describeReset", "node.describeResume",
 	"node.findDownPath", "budgetPlaceholders.Fill", "budgetPlaceholders.appendDescription", "decisionPlaceholders.Fill",
 	"describeEnd", "describeGroupCause", "describeLocalRestarts", "describeNotRestarted", "describeRequester",
