@@ -132,7 +132,7 @@ name: shop
 children:
   - {id: db, run: sleep 999, volumes: data, nodes: [LOST]}
   - {id: pinned, run: sleep 999, move_after: never, nodes: [LOST]}
-  - {id: job, run: sleep 999, schedule: manual, nodes: [LOST]}
+  - {id: job, run: sleep 999, schedule: manual, exclusive: false, nodes: [LOST]}
   - {id: web, run: sleep 999, replicas: 3}
   - {id: pool, run: sleep 999, replicas: 3}
   - {id: single, run: sleep 999, exclusive: true, nodes: [LOST]}
