@@ -125,4 +125,4 @@ suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lit
 suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1
 
 # A row without paths is not part of "make test-all".
-suite bench 150 "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
+suite bench 60 "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
