@@ -78,6 +78,10 @@ func speaker(t *testing.T, words ...string) Spec {
 	return Spec{Argv: append([]string{self}, words...), Env: []string{"RUNNER_TEST_MODE=speaker"}, Probe: &Probe{Notify: true}}
 }
 
+// speakerStartTimeout is a start timeout that a speaker must meet with its first message. Under the race detector on a busy
+// machine, a speaker can take over a second to start.
+const speakerStartTimeout = 6 * time.Second
+
 // touch makes a file that a speaker waits for, or waits for one that it makes.
 func touch(t *testing.T, path string) { writeFile(t, path, "", 0o600) }
 
@@ -116,13 +120,13 @@ func TestNotifyDeadlines(t *testing.T) {
 	g.start(silent)
 	late := filepath.Join(t.TempDir(), "late")
 	slow := speaker(t, "HEED", "EXTEND_TIMEOUT_USEC=60000000", "@"+late, "READY=1", "TERM", "EXTEND_TIMEOUT_USEC=60000000", "@"+late+"r", "EXIT:4")
-	slow.Key, slow.Probe.StartTimeout, slow.Grace = "slow", limit, limit
+	slow.Key, slow.Probe.StartTimeout, slow.Grace = "slow", speakerStartTimeout, limit
 	g.start(slow)
 	begun := g.wait("slow", Spawned).At
 	if e := g.wait("silent", Failed); e.Err != "not ready within 1s: it has not said READY=1" {
 		t.Errorf("got %s", e)
 	}
-	<-time.After(time.Until(begun.Add(limit + limit/2)))
+	<-time.After(time.Until(begun.Add(speakerStartTimeout + limit/2)))
 	touch(t, late)
 	g.wait("slow", Up)
 	g.Stop("slow", "test")
@@ -287,7 +291,7 @@ func TestRegressionReadyInTimeAndReadLate(t *testing.T) {
 	g := newRig(t, Config{})
 	file := filepath.Join(t.TempDir(), "go")
 	s := speaker(t, "@"+file, "READY=1")
-	s.Probe.StartTimeout = 2 * time.Second
+	s.Probe.StartTimeout = speakerStartTimeout
 	g.start(s)
 	g.wait("c", Spawned)
 	g.mu.Lock()
@@ -351,7 +355,7 @@ func TestRegressionExtensionOutlivesTheAgent(t *testing.T) {
 	at := func(name string) string { return filepath.Join(dir, name) }
 	const limit = time.Second
 	slow := speaker(t, "EXTEND_TIMEOUT_USEC=60000000", "+"+at("slow"), "@"+at("go"), "READY=1")
-	slow.Key, slow.Probe.StartTimeout = "slow", limit
+	slow.Key, slow.Probe.StartTimeout = "slow", speakerStartTimeout
 	leaves := speaker(t, "READY=1", "STOPPING=1", "EXTEND_TIMEOUT_USEC=60000000", "+"+at("leaves"), "@"+at("go"), "EXIT:3")
 	leaves.Key, leaves.Grace = "leaves", limit
 	g := h.next()
@@ -366,7 +370,7 @@ func TestRegressionExtensionOutlivesTheAgent(t *testing.T) {
 	})
 	h.crash(g)
 	g = h.next()
-	g.start(Spec{Key: "never", Argv: []string{"sleep", "1000"}, Probe: &Probe{Notify: true, StartTimeout: limit}})
+	g.start(Spec{Key: "never", Argv: []string{"sleep", "1000"}, Probe: &Probe{Notify: true, StartTimeout: speakerStartTimeout}})
 	g.wait("never", Failed) // so long had the others at least
 	touch(t, at("go"))
 	g.wait("slow", Up)
