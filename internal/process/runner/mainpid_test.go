@@ -24,7 +24,7 @@ func TestPIDFile(t *testing.T) {
 				if up := g.wait("c", Up); up.PID != w.server() || up.PID == os.Getpid() {
 					t.Fatalf("%s: %s, and the server is %d", starter, up, w.server())
 				}
-				// Until then the starter may be running, and only a parent receives an exit code.
+				// If the server exited while its starter still ran, the starter would receive its exit code.
 				eventually(t, "the keeper waits for the server", func() bool {
 					g.mu.Lock()
 					defer g.mu.Unlock()
