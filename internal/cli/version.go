@@ -35,7 +35,7 @@ func versionCommand() *cli.Command {
 }
 
 // sourceVersion is the version of this source code. scripts/release.sh reads this line.
-const sourceVersion = "0.9.0-dev"
+const sourceVersion = "0.10.0-dev"
 
 // findVersion returns the version that the program reports. Commands read it from c.App.Version.
 func findVersion(linkedVersion, linkedCommit string) string {

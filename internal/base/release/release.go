@@ -4,7 +4,7 @@ import "fmt"
 
 const (
 	// Level is the newest level that this build knows.
-	Level = 8
+	Level = 9
 	// PreviousLevel is the level of the previous release, which is the only other release that this build runs beside.
 	PreviousLevel = Level - 1
 )

@@ -13,14 +13,15 @@ const (
 	Version06 = "795119f0"
 	Version07 = "72a8b104"
 	Version08 = "73586520"
+	Version09 = "59df753a"
 )
 
 // Newest is the commit of the newest release.
-const Newest = Version08
+const Newest = Version09
 
 // Releases returns the commits of all releases, oldest first.
 func Releases() []string {
-	return []string{Version01, Version02, Version03, Version04, Version05, Version06, Version07, Version08}
+	return []string{Version01, Version02, Version03, Version04, Version05, Version06, Version07, Version08, Version09}
 }
 
 // ForEachRelease runs check as a subtest for the commit of each release.
