@@ -189,17 +189,21 @@ func isDiskFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
-// bboltReportsErrno finds an errno in an error that bbolt has flattened to text.
-func bboltReportsErrno(err error, errno syscall.Errno) bool {
-	return strings.Contains(err.Error(), errno.Error())
+// diskFullErrno returns ENOSPC or EDQUOT if that is the cause of err, and nil otherwise. It also searches the
+// text, because bbolt does not wrap its errors.
+func diskFullErrno(err error) error {
+	for _, full := range []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT} {
+		if errors.Is(err, full) || strings.Contains(err.Error(), full.Error()) {
+			return full
+		}
+	}
+	return nil
 }
 
 // describeWriteError wraps the error of a failed write with an explanation for the operator.
 func describeWriteError(what, dir string, err error) error {
-	for _, full := range []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT} {
-		if errors.Is(err, full) || bboltReportsErrno(err, full) {
-			return fmt.Errorf("cannot write %s in %s: %w; free some disk space and start the node again; nothing acknowledged was lost", what, dir, full)
-		}
+	if full := diskFullErrno(err); full != nil {
+		return fmt.Errorf("cannot write %s in %s: %w; free some disk space and start the node again; nothing acknowledged was lost", what, dir, full)
 	}
 	return fmt.Errorf("cannot write %s in %s: %w", what, dir, err)
 }
