@@ -29,7 +29,8 @@ func (h *Handle) Name() string { return h.loop.name }
 // for the reported reason. Send blocks while 100 events are queued.
 //
 // The path may omit the name of the supervisor. Epoch 0 means the current life; an event about any other
-// life changes nothing. PID, Restarts and Ages are ignored, since only nodes of a cluster set them.
+// life changes nothing. PID, Restarts, Ages, NewPID, NotReady, Silent and Background are ignored, since only
+// nodes of a cluster set them.
 //
 // Send returns ErrUnknown if there is no such child, ErrRefused for other types of event, and ErrStopped
 // if the supervisor has ended.
@@ -45,6 +46,7 @@ func (h *Handle) Send(ev ChildEvent) error {
 	}
 	ev.Path = c.node.Path()
 	ev.PID, ev.Restarts, ev.Ages = 0, 0, nil
+	ev.NewPID, ev.NotReady, ev.Silent, ev.Background = false, "", false, false
 	if h.hasEnded() {
 		return ErrStopped
 	}
@@ -62,7 +64,7 @@ func (h *Handle) Send(ev ChildEvent) error {
 
 // Do carries out an operator's command on any path of the tree: Start, Stop, Restart, Pause, Resume or
 // Reset. It returns the decisions, and does not wait until they are carried out. A child that is stopped
-// stays stopped until it is started.
+// stays stopped until it is started. A Restart restarts all its children at once, even with Rolling.
 //
 // Do returns ErrRefused for any other input, and for a command that is not possible now. It returns
 // ErrStopped if the supervisor has ended or is about to end.
@@ -99,6 +101,7 @@ func (l *eventLoop) normalizeCommand(in Input) (Input, string) {
 		return in, in.By
 	case Restart:
 		in.Path, in.By = complete(in.Path, in.By)
+		in.AtOnce = true // a rolling restart needs a leader that gives each worker its turn
 		return in, in.By
 	case Pause:
 		in.Path, in.By = complete(in.Path, in.By)

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// newBootedTree starts the tree t at level 8. Semicolons separate the lines of its spec.
+// newBootedTree starts the tree t at the newest level. Semicolons separate the lines of its spec.
 func newBootedTree(t *testing.T, lines string) player {
-	return newPlayerAt(t, 8, strings.ReplaceAll(lines, "; ", "\n  "), "boot")
+	return newPlayerAt(t, NewestLevel, strings.ReplaceAll(lines, "; ", "\n  "), "boot")
 }
 
 func TestCrashIsCountedOnceIfItsNodeReportsARestartForIt(t *testing.T) {

@@ -3,6 +3,7 @@ package core
 import (
 	"iter"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -14,14 +15,15 @@ const LocalNode = "local"
 // LocalProgram is the Program of every worker of a Local, since a tree recognizes a worker by its program.
 var LocalProgram = &tree.Program{Argv: []string{"(in this process)"}}
 
-// Local is the tree of an in-process supervisor. Its lives start on LocalNode at once, and need no Assign. Step also
-// accepts LocalEvent, LocalAdd, LocalRetire and LocalDrop.
+// Local is the tree of an in-process supervisor. It follows the rules of the newest level. Its lives start on LocalNode
+// at once, and need no Assign. Step also accepts LocalEvent, LocalAdd, LocalRetire and LocalDrop.
 type Local struct{ *Tree }
 
 // NewLocal returns a tree with the settings of spec, which must be valid. children yields the id and the spec of each
 // child of the root, so several children can share a spec. size is the number of children at all depths.
 func NewLocal(spec tree.Spec, size int, children iter.Seq2[string, *tree.ChildSpec]) Local {
 	t := newEmptyTree(spec)
+	t.SetLevel(release.Level)
 	size++ // the root
 	t.host, t.editor.preallocated, t.nodes.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
 	t.journal.compactHistories, t.queue.due, t.changes.changed = make([]compactHistory, size), make([]*node, 0, size), make([]*node, 0, size)

@@ -17,6 +17,13 @@ type libraryTrees struct {
 	index        uint64
 }
 
+// makeLocal gives trees from NewTree the node and the level of a Local.
+func makeLocal(trees ...*Tree) {
+	for _, t := range trees {
+		t.host, t.level = LocalNode, NewestLevel
+	}
+}
+
 // newLibraryTrees starts the tree shop with the workers a, s/b and z.
 func newLibraryTrees(t *testing.T) *libraryTrees {
 	spec, err := parseSpec("shop\n  a\n  s supervisor\n    b\n  z")
@@ -26,7 +33,7 @@ func newLibraryTrees(t *testing.T) *libraryTrees {
 	l := &libraryTrees{t: t}
 	l.short, _ = NewTree(spec)
 	l.whole, _ = NewTree(spec)
-	l.short.host, l.whole.host = LocalNode, LocalNode
+	makeLocal(l.short, l.whole)
 	l.short.journal.compactHistories = make([]compactHistory, l.short.nodes.size)
 	l.step(tree.Start{Path: "shop"})
 	l.report("shop/z", tree.EventStarted) // its history now differs from the others
@@ -121,7 +128,7 @@ func newTreeForAdds(t *testing.T, text string) (*Tree, func(parent string, c tre
 	if err != nil {
 		t.Fatal(err)
 	}
-	core.host = LocalNode
+	makeLocal(core)
 	return core, func(parent string, c tree.ChildSpec) error {
 		c.RestartType, c.Program = tree.Permanent, LocalProgram
 		_, err := core.Step(&LocalAdd{tree.Start{Path: parent}, &c}, tree.Stamp{Index: core.at.Index + 1})

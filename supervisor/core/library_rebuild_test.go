@@ -171,7 +171,8 @@ func TestEditsInPlaceEqualRebuilding(t *testing.T) {
 		spec := tree.Spec{Name: "t", Strategy: root.Strategy, RestartPolicy: root.RestartPolicy, AutoShutdown: root.AutoShutdown}
 		ours, _ := NewTree(spec)
 		rebuilt, _ := NewTree(spec)
-		ours.host, rebuilt.host, ours.journal.compactHistories = LocalNode, LocalNode, make([]compactHistory, 1)
+		makeLocal(ours, rebuilt)
+		ours.journal.compactHistories = make([]compactHistory, 1)
 		for i := range 400 {
 			in, at := r.drawInput(rebuilt), tree.Stamp{Index: uint64(i + 1), Time: time.Duration(i)}
 			got, err := ours.Step(in, at)

@@ -7,7 +7,7 @@ import "github.com/selfware/selfware/internal/base/release"
 //
 // A stored log must lead to the same state as in the release that wrote it, byte for byte. So a tree follows the rules of its
 // level (fsm/level.go). A cluster runs the rules of levels 0 to 6 only while it replays an old log, and those of the previous
-// release until its upgrade is finished. A tree starts at level 0, and a supervisor of goroutines stays there.
+// release until its upgrade is finished. A tree starts at level 0, except that the Go library always runs at the newest level.
 //
 // The other files have today's rules. They lead here only through statements of this form:
 //
@@ -64,8 +64,7 @@ const (
 // oldRulesApply reports whether the tree is below the newest level.
 func (env *stepEnv) oldRulesApply() bool { return env.level < release.Level }
 
-// oldRulesStoreSentences is false for a supervisor of goroutines, because most of its decisions are never read.
-func (env *stepEnv) oldRulesStoreSentences() bool  { return env.level < messagesLevel && env.host == "" }
+func (env *stepEnv) oldRulesStoreSentences() bool  { return env.level < messagesLevel }
 func (env *stepEnv) oldRulesLackFolding() bool     { return env.level < messagesLevel }
 func (env *stepEnv) oldRulesLackRevisions() bool   { return env.level < messagesLevel }
 func (env *stepEnv) oldRulesLackFormChanges() bool { return env.level < messagesLevel }
