@@ -48,7 +48,8 @@ func (n *Node) runCompaction(ctx context.Context) {
 	}
 }
 
-// Compact takes a snapshot of this replica and shortens its log, without waiting until that is due.
+// Compact takes a snapshot of this replica and shortens its log, without waiting until that is due. The benchmark
+// of large states calls it.
 func (n *Node) Compact() error { return n.raft.Snapshot().Error() }
 
 // compactor is the state of runCompaction.

@@ -39,8 +39,8 @@ type Config struct {
 	// Accepted, if set, is called once, when the cluster has accepted this start of the node.
 	Accepted func()
 
-	// Keys holds this node's keys. If it is nil, the node receives no keys, and so cannot lead a cluster
-	// that has keys.
+	// Keys holds this node's keys. It is nil only in simulations and tests. The node then receives no keys,
+	// and so cannot lead a cluster that has keys.
 	Keys Keyring
 	// RecoveryCode, if set, opens the keys of the cluster when they are locked.
 	RecoveryCode string
@@ -59,7 +59,7 @@ type Config struct {
 	Listener net.Listener
 	// Dial opens plain connections to the cluster ports of other nodes. Nil means TCP.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
-	// TLS encrypts the connections between nodes. Nil means no encryption.
+	// TLS encrypts the connections between nodes. It may be nil only if Keys is nil.
 	TLS    *mux.TLS
 	Gossip Gossip
 
@@ -117,6 +117,7 @@ func (c Config) Validate() error {
 	need(c.ClusterID != "" && len(c.Key) == 32, "a cluster id and a key of 32 bytes")
 	need(c.Store != nil, "a store")
 	need(c.Listener != nil, "a listener")
+	need(c.TLS != nil || c.Keys == nil, "TLS")
 	need(c.Gossip != nil, "gossip")
 	need(c.Fatal != nil, "a way to stop")
 	return errors.Join(errs...)

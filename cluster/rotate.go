@@ -102,7 +102,7 @@ func (n *Node) awaitKeys(ctx context.Context, l *leader, version uint64) error {
 // nodes are ignored, so that they cannot hold up a rotation.
 func (l *leader) nodeLackingKeys(version uint64) string {
 	for _, n := range l.nodes() {
-		if info, here := l.sessionInfo(n.ID); here && n.State == fsm.NodeAlive && !n.Worker && info.private && info.keysVersion < version {
+		if info, here := l.sessionInfo(n.ID); here && n.State == fsm.NodeAlive && !n.Worker && info.hasKey && info.keysVersion < version {
 			return n.Name
 		}
 	}

@@ -128,7 +128,7 @@ func (l *leader) addSecrets(s *session, d *link.Down) {
 // openSecrets decrypts secrets for a node.
 func (l *leader) openSecrets(s *session, names []string) (open []link.Secret, err error) {
 	if len(s.hello.Key) == 0 {
-		return nil, errors.New("it has not proved its key, or its connection is not encrypted")
+		return nil, errors.New("it has not proved its key")
 	}
 	var sealed []fsm.Sealed
 	l.n.rep.m.View(func(v fsm.View) { sealed = findSealedSecrets(v, names) })

@@ -20,7 +20,7 @@ func (n *Node) Connect(ctx context.Context) (link.Link, error) {
 		here, there := net.Pipe()
 		select {
 		case n.localSessions <- there:
-			return &uplink{Stream: link.NewStream(here), n: n, to: peer{n.cfg.Self.ID, n.cfg.Self.Address}, private: true}, nil
+			return &uplink{Stream: link.NewStream(here), n: n, to: peer{n.cfg.Self.ID, n.cfg.Self.Address}}, nil
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -36,8 +36,7 @@ func (n *Node) Connect(ctx context.Context) (link.Link, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := conn.(*mux.Conn)
-	return &uplink{Stream: link.NewStream(conn), n: n, to: peer{c.Peer(), addr}, private: c.Encrypted()}, nil
+	return &uplink{Stream: link.NewStream(conn), n: n, to: peer{conn.(*mux.Conn).Peer(), addr}}, nil
 }
 
 // leaderOrNextPeer returns the leader or, if this node does not know the leader, the next of the other
@@ -73,11 +72,9 @@ func (n *Node) leaderOrNextPeer() (id, addr string, err error) {
 // replica, and learns who leads.
 type uplink struct {
 	*link.Stream
-	n  *Node
-	to peer
-	// private is true if the session is encrypted or local, so that it may carry keys.
-	private bool
-	term    atomic.Uint64 // of the leader at the other end
+	n    *Node
+	to   peer
+	term atomic.Uint64 // of the leader at the other end
 
 	// What was last reported about this node's replica. Only one goroutine calls Send.
 	sentSumIndex uint64 // index of the Sum
@@ -91,11 +88,11 @@ func (u *uplink) Send(up link.Up) error {
 	if up.Hello != nil {
 		up.Hello.Level, up.Hello.Hold, up.Hello.Lineage = u.n.cfg.maxLevel(), u.n.cfg.Hold, u.n.cfg.Lineage
 		up.Hello.Node.Profile = recordedProfile(up.Hello.Node.Profile)
-		if ring := u.n.cfg.Keys; ring != nil && u.private {
+		if ring := u.n.cfg.Keys; ring != nil {
 			up.Hello.Key, up.Hello.Ephemeral = ring.Own().Public(), u.n.ephemeral.Public()
 		}
 	}
-	if u.private && u.n.cfg.Keys != nil {
+	if u.n.cfg.Keys != nil {
 		up.Keys = u.n.cfg.Keys.Version()
 		if up.Pong != 0 {
 			up.Envelope = u.n.envelopeForLeader(u.to.id)

@@ -181,10 +181,10 @@ type sessionInfo struct {
 	// level and hold come from the node's hello. levelSince is when it first reported that level.
 	level, hold int
 	levelSince  time.Time
-	// keysVersion is the version of the cluster's keys that the node uses. private is true if its
-	// session is encrypted or local, so that it can receive keys.
+	// keysVersion is the version of the cluster's keys that the node uses. hasKey is true if the node has
+	// proved its own key, so that it can receive the cluster's keys.
 	keysVersion uint64
-	private     bool
+	hasKey      bool
 }
 
 func boolToInt(b bool) int {

@@ -69,7 +69,7 @@ func askFrom(t *testing.T, port *pipeListener, addr string) error {
 	return err
 }
 
-// TestNoDialBack: a node of release 042555e closes the connection. That says nothing about the address.
+// TestNoDialBack: a node that shuts down closes the connection. That says nothing about the address.
 func TestNoDialBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		port := newPipeListener()

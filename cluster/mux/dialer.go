@@ -21,7 +21,7 @@ type Dialer struct {
 	// Starts checks whether the other node's data dir has gone back in time. Nil accepts all
 	// nodes.
 	Starts Starts
-	// TLS encrypts the connections. Nil means no encryption.
+	// TLS encrypts the connections. It is nil only in simulations and tests.
 	TLS *TLS
 	// HandshakeTimeout limits the handshake, and also the dial if ctx has no deadline. Zero
 	// means 5 s.

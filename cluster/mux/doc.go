@@ -36,7 +36,7 @@
 // Each side has a different label, so a MAC can be neither replayed nor reflected. The key is never
 // sent.
 //
-// Only benchmarks and simulations run without TLS. A side with TLS never accepts a side without it.
+// A node always uses TLS. Only simulations and tests leave it out, and a side with TLS never accepts a side without it.
 //
 // # Guarantees
 //

@@ -28,8 +28,8 @@ const (
 	codeCluster // detail: the cluster id of the mux
 	codeNoService
 	codeStale
-	_           // not used
-	codeRefused // only inside TLS
+	_ // not used
+	codeRefused
 )
 
 // Labels keep the MAC of one side from being used as the MAC of the other side.

@@ -1,7 +1,6 @@
 package mux
 
 import (
-	"crypto/tls"
 	"net"
 	"sync"
 
@@ -119,10 +118,4 @@ func (l *listener) isClosed() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.closed
-}
-
-// Encrypted reports whether the connection uses TLS.
-func (c *Conn) Encrypted() bool {
-	_, yes := c.Conn.(*tls.Conn)
-	return yes
 }

@@ -46,7 +46,7 @@ type Config struct {
 	// Starts checks whether the data dir of a node that dials has gone back in time. Nil accepts all
 	// nodes. Sessions are not checked here: the leader checks them, and sends the node the reason.
 	Starts Starts
-	// TLS encrypts connections from dialers that support it. Nil means no encryption.
+	// TLS encrypts the connections. It is nil only in simulations and tests.
 	TLS *TLS
 	// Logger gets a line about refused connections, at most one a second. Nil means none.
 	Logger *slog.Logger
@@ -284,9 +284,6 @@ func (m *Mux) acceptHandshake(begun *handshake) (*Conn, error) {
 // checkHello decides whether a dialer may continue, before it has proved that it has the token. byKey is
 // true if its key has authenticated it, so that it does not need the token.
 func (m *Mux) checkHello(l handshakeConn, h hello) (byKey bool, err error) {
-	if m.cfg.TLS != nil && l.binding == nil {
-		return false, fmt.Errorf("%w: %s does not encrypt", ErrVersion, h.node)
-	}
 	if h.cluster != m.cfg.Self.ClusterID {
 		return false, &ClusterError{Ours: m.cfg.Self.ClusterID, Theirs: h.cluster}
 	}

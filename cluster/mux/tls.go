@@ -7,7 +7,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"math/big"
 	"net"
 	"sync"
@@ -17,7 +16,6 @@ import (
 )
 
 const (
-	tlsRecord  = 0x16 // the first byte of a TLS connection; a hello begins with 's'
 	tlsPurpose = "selfware/2"
 	// bindingLabel names the key material of a TLS connection that is part of the transcript.
 	bindingLabel = "EXPORTER-selfware-cluster-port"
@@ -100,7 +98,14 @@ type handshakeConn struct {
 	peerCerts []*x509.Certificate
 }
 
-func newEncryptedConn(c *tls.Conn) (handshakeConn, error) {
+// runTLSHandshake runs either side of TLS.
+func runTLSHandshake(c *tls.Conn) (handshakeConn, error) {
+	if err := c.Handshake(); err != nil {
+		if other, ok := errors.AsType[tls.RecordHeaderError](err); ok {
+			err = fmt.Errorf("%w: it says %q", ErrNotSelfware, other.RecordHeader)
+		}
+		return handshakeConn{}, eofToHungUp(err)
+	}
 	state := c.ConnectionState()
 	binding, err := state.ExportKeyingMaterial(bindingLabel, nil, macSize)
 	return handshakeConn{c, binding, state.PeerCertificates}, err
@@ -112,33 +117,19 @@ func (t *TLS) encryptDialed(nc net.Conn) (handshakeConn, error) {
 	if err != nil {
 		return handshakeConn{}, err
 	}
-	c := tls.Client(nc, cfg)
-	if err := c.Handshake(); err != nil {
-		if other, ok := errors.AsType[tls.RecordHeaderError](err); ok {
-			err = fmt.Errorf("%w: it says %q", ErrNotSelfware, other.RecordHeader)
-		}
-		return handshakeConn{}, eofToHungUp(err)
-	}
-	return newEncryptedConn(c)
+	return runTLSHandshake(tls.Client(nc, cfg))
 }
 
-// encryptAccepted runs the mux's side of TLS. A dialer without TLS gets as far as its hello, so that it learns why
-// it is refused.
+// encryptAccepted runs the mux's side of TLS.
 func (m *Mux) encryptAccepted(h *handshake) (handshakeConn, error) {
 	if m.cfg.TLS == nil {
 		return handshakeConn{Conn: h.conn}, nil
-	}
-	begun := &peekedConn{Conn: h.conn, first: make([]byte, 1)}
-	if _, err := io.ReadFull(h.conn, begun.first); err != nil {
-		return handshakeConn{}, eofToHungUp(err)
-	}
-	if begun.first[0] != tlsRecord {
-		return handshakeConn{Conn: begun}, nil
 	}
 	cfg, err := m.cfg.TLS.config()
 	if err != nil {
 		return handshakeConn{}, err
 	}
+	begun := &answeringConn{Conn: h.conn}
 	cfg = cfg.Clone()
 	cfg.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		m.pending.markComputing(h)
@@ -146,42 +137,27 @@ func (m *Mux) encryptAccepted(h *handshake) (handshakeConn, error) {
 		begun.onAnswered = func() { <-m.cpuSlots; m.pending.markWaiting(h) }
 		return nil, nil
 	}
-	c := tls.Server(begun, cfg)
-	err = c.Handshake()
-	begun.notifyAnswered() // in case the handshake failed before it wrote anything
-	if err != nil {
-		return handshakeConn{}, eofToHungUp(err)
-	}
-	return newEncryptedConn(c)
+	defer begun.notifyAnswered() // in case the handshake fails before it writes anything
+	return runTLSHandshake(tls.Server(begun, cfg))
 }
 
-// peekedConn is a connection whose first byte has already been read.
-type peekedConn struct {
+// answeringConn is an accepted connection that reports its first write.
+type answeringConn struct {
 	net.Conn
-	first      []byte
 	onAnswered func() // if set, called once when the first answer has been computed
 }
 
-var _ netconn.Wrapper = (*peekedConn)(nil)
+var _ netconn.Wrapper = (*answeringConn)(nil)
 
 // NetConn returns the connection that the listener has accepted.
-func (c *peekedConn) NetConn() net.Conn { return c.Conn }
+func (c *answeringConn) NetConn() net.Conn { return c.Conn }
 
-func (c *peekedConn) Read(p []byte) (int, error) {
-	if len(c.first) == 0 || len(p) == 0 {
-		return c.Conn.Read(p)
-	}
-	n := copy(p, c.first)
-	c.first = c.first[n:]
-	return n, nil
-}
-
-func (c *peekedConn) Write(p []byte) (int, error) {
+func (c *answeringConn) Write(p []byte) (int, error) {
 	c.notifyAnswered()
 	return c.Conn.Write(p)
 }
 
-func (c *peekedConn) notifyAnswered() {
+func (c *answeringConn) notifyAnswered() {
 	if f := c.onAnswered; f != nil {
 		c.onAnswered = nil
 		f()

@@ -20,6 +20,9 @@ type wire struct {
 	noTLS bool
 }
 
+// tlsRecord is the first byte of a TLS connection.
+const tlsRecord = 0x16
+
 func newWire(t *testing.T, to string) *wire {
 	w := &wire{Listener: listenTCP(t), to: to}
 	t.Cleanup(func() { w.Close() })
@@ -142,14 +145,11 @@ func TestSomebodyInTheMiddle(t *testing.T) {
 
 // TestOnlyOneSideEncrypts: there is no connection, even in a cluster without keys.
 func TestOnlyOneSideEncrypts(t *testing.T) {
-	for _, tt := range []struct {
-		dials, listens *TLS
-		want           error
-	}{{new(TLS), nil, ErrHungUp}, {nil, new(TLS), ErrVersion}} {
+	for _, tt := range []struct{ dials, listens *TLS }{{new(TLS), nil}, {nil, new(TLS)}} {
 		m := startMux(t, Config{Listener: listenTCP(t), Self: ident("server"), TLS: tt.listens})
 		d := &Dialer{Self: ident("client"), TLS: tt.dials}
-		if _, err := d.DialPurpose(t.Context(), m.Listener(Raft).Addr().String(), Raft); !errors.Is(err, tt.want) {
-			t.Errorf("got %v, want %v", err, tt.want)
+		if _, err := d.DialPurpose(t.Context(), m.Listener(Raft).Addr().String(), Raft); !errors.Is(err, ErrHungUp) {
+			t.Errorf("got %v", err)
 		}
 	}
 }
@@ -158,7 +158,7 @@ func TestOnlyOneSideEncrypts(t *testing.T) {
 func BenchmarkHandshake(b *testing.B) {
 	k := newKeyed(b, "server", "client")
 	for name, ends := range map[string][2]*TLS{
-		"clear": {}, "TLS": {new(TLS), new(TLS)}, "keys": {k.tls(k.state["server"].key, "server"), k.tls(k.state["client"].key, "client")},
+		"TLS": {new(TLS), new(TLS)}, "keys": {k.tls(k.state["server"].key, "server"), k.tls(k.state["client"].key, "client")},
 	} {
 		b.Run(name, func(b *testing.B) {
 			lis := listenTCP(b)

@@ -120,7 +120,7 @@ func TestWhoDials(t *testing.T) {
 		"the token as a":                     {ident("a"), new(TLS), nil, ErrRefused},
 		"one that has left, to be told":      {ident("gone"), k.tls(keyOf("gone"), "gone"), []Purpose{Session}, ErrRefused},
 		"the token as one that has left":     {ident("gone"), new(TLS), nil, ErrRefused},
-		"release 042555e":                    {ident("a"), nil, nil, ErrVersion},
+		"a dialer without TLS":               {ident("a"), nil, nil, ErrHungUp},
 		"neither key nor token":              {Identity{ClusterID: "c1", NodeID: "new", Key: wrong.Key}, new(TLS), nil, nil},
 	} {
 		for _, p := range all {

@@ -238,7 +238,7 @@ func (noLogs) Logs(context.Context, string, logs.Options, func(logs.Line) error)
 	return fmt.Errorf("%w: it is a function, so its output is in the log of the program that runs it", logs.ErrNone)
 }
 
-// Cluster returns the part of the node that takes part in the cluster.
+// Cluster returns the part of the node that takes part in the cluster. The benchmark needs it for its embedded nodes.
 func (n *Node) Cluster() *cluster.Node { return n.cluster }
 
 // Close stops an embedded node and its functions, and waits for that. If some functions have not returned, the error is

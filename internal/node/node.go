@@ -305,12 +305,9 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 	cfg := cluster.Config{
 		Self: n.self, ClusterID: t.ClusterID, Key: t.Key, Profile: n.settings.Profile,
 		Bootstrap: n.settings.Bootstrap, Store: n.store, Listener: n.host.wrapListener(n.clusterPort), Dial: n.dialFromBindAddress, Gossip: n.gossip,
-		State: n.fetchLeaderSnapshot, Hold: hold, Fatal: fatal, Logger: n.log,
+		TLS: &n.tls, Keys: n.keys, State: n.fetchLeaderSnapshot, Hold: hold, Fatal: fatal, Logger: n.log,
 		RecoveryCode: readRecoveryCode(), Lineage: n.lineage, Known: n.knownClusterAddrs, NoteServers: n.peers.replaceAll, Probe: n.probeJoiningMachine,
 		Accepted: func() { n.onAccepted(dir, fatal) }, CheckVersions: n.checkVersions,
-	}
-	if err := n.configureTLS(&cfg); err != nil {
-		return err
 	}
 	if n.cluster, err = cluster.New(cfg); err != nil {
 		return err

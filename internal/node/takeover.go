@@ -165,9 +165,6 @@ func sendRefusedHello(ctx context.Context, dialer *mux.Dialer, addr string) (ans
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if !conn.(*mux.Conn).Encrypted() { // version 0.1 knows no levels, and would accept the hello
-		return answer
-	}
 	stream := link.NewStream(conn)
 	if stream.Write(link.Up{Hello: &link.Hello{Node: link.Node{ID: dialer.Self.NodeID}, Level: -1}}) != nil || stream.Read(&answer) != nil {
 		return link.Down{}

@@ -93,14 +93,14 @@ func childProgram(socket string) ([]byte, error) {
 
 // childArgv returns the command line of the child, to which the caller appends the child's name. If
 // customChild is set, that program is used, with the socket and the name as arguments. Otherwise, on
-// amd64, childArgv writes childProgram into dir. On other processors the child is this binary, so all
+// amd64, childArgv writes childProgram into dir. On other processors the child is this program, so all
 // figures, including the floors, contain a few milliseconds for starting the Go runtime.
 func childArgv(customChild, self, dir, socket string) ([]string, error) {
 	if customChild != "" {
 		return []string{customChild, socket}, nil
 	}
 	if runtime.GOARCH != "amd64" {
-		return []string{self, partCommand, roleChild, socket}, nil
+		return []string{self, PartCommand, roleChild, socket}, nil
 	}
 	program, err := childProgram(socket)
 	if err != nil {

@@ -4,6 +4,9 @@
 // and in the same run, alternating with the real nodes. On a shared machine absolute times mean little,
 // so look at the ratio to the floor.
 //
+// The nodes and the commands are those of Config.Binary, which may be another version. Rows i, p, q, q2, r and s
+// are different: their nodes, ports or API are compiled into the benchmark, so they measure this checkout.
+//
 // # What it starts
 //
 //   - The real cluster ("ours" in the report): three `selfware-node run` processes, each with its own

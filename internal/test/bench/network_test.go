@@ -48,7 +48,7 @@ func TestCompare(t *testing.T) {
 	} {
 		l := &lab{log: io.Discard}
 		l.reportAgainstProxies(Result{goal: c.goal}, samplesByRoute{routeDirect: {5}, routeOneRelay: {12, 20}, routeTwoRelays: {30}, routeOneHAProxy: {10}})
-		if got := l.results[0].formatVerdict(); got != c.want || !strings.Contains(newReport(l.results).formatMarkdown(), "ours 12 (20); direct 5 (5)") {
+		if got := l.results[0].formatVerdict(); got != c.want || !strings.Contains((&Report{Results: l.results}).formatMarkdown(), "ours 12 (20); direct 5 (5)") {
 			t.Errorf("%+v: %q, want %q, and a line for the direct way", c.goal, got, c.want)
 		}
 	}

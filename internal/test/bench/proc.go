@@ -13,8 +13,8 @@ import (
 	"syscall"
 )
 
-// partCommand is the hidden subcommand that runs a helper process of the benchmark (see Part).
-const partCommand = "bench-part"
+// PartCommand is the first argument with which the benchmark starts itself as a helper process (see Part).
+const PartCommand = "bench-part"
 
 // Roles for Part.
 const (
@@ -63,7 +63,7 @@ func startLoggedPart(log *os.File, self, role string, config any) (*proc, error)
 	if err != nil {
 		return nil, err
 	}
-	p := &proc{cmd: exec.Command(self, partCommand, role, string(arg)), done: make(chan struct{})}
+	p := &proc{cmd: exec.Command(self, PartCommand, role, string(arg)), done: make(chan struct{})}
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	p.cmd.Stderr = log
 	if p.in, err = p.cmd.StdinPipe(); err != nil {

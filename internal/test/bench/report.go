@@ -12,12 +12,10 @@ import (
 
 // Report has all results and the machine they were measured on.
 type Report struct {
+	// Version is the version of the measured binary, as the binary prints it.
+	Version string   `json:"version"`
 	Machine Machine  `json:"machine"`
 	Results []Result `json:"results"`
-}
-
-func newReport(results []Result) *Report {
-	return &Report{Machine: thisMachine(), Results: results}
 }
 
 // Missed returns the number of goals that were not met.
@@ -84,7 +82,7 @@ func (r *Report) formatOthers() string {
 // formatMarkdown returns the generated part of the Markdown document.
 func (r *Report) formatMarkdown() string {
 	var b strings.Builder
-	b.WriteString(r.Machine.formatMarkdown())
+	fmt.Fprintf(&b, "Measured: %s.\n%s", r.Version, r.Machine.formatMarkdown())
 	fmt.Fprintf(&b, "\n| %s |\n|%s\n", strings.Join(columns, " | "), strings.Repeat("---|", len(columns)))
 	for _, res := range r.Results {
 		fmt.Fprintf(&b, "| %s |\n", strings.Join(res.tableCells(), " | "))
@@ -132,8 +130,8 @@ func (r *Report) describeRestartBreakdown() string {
 
 // The generated part is between these lines; the text around it is written by hand and kept.
 const (
-	beginMark = "<!-- begin: made by selfware-node bench -->"
-	endMark   = "<!-- end: made by selfware-node bench -->"
+	beginMark = "<!-- begin: made by make bench -->"
+	endMark   = "<!-- end: made by make bench -->"
 )
 
 // WriteMarkdown replaces the table in a document, or appends it if there is none. If the

@@ -10,7 +10,7 @@ import (
 )
 
 func sampleReport() *Report {
-	r := &Report{Machine: Machine{CPU: "A processor", Cores: 2, Kernel: "Linux 6.1", Go: "go1.26", Date: "2026-11-23", Load: "1.50"}}
+	r := &Report{Version: "selfware-node 1.2.3", Machine: Machine{CPU: "A processor", Cores: 2, Kernel: "Linux 6.1", Go: "go1.26", Date: "2026-11-23", Load: "1.50"}}
 	for _, res := range []Result{
 		{Row: "a", What: "crash", Unit: "ms", Floor: "a loop", Bare: summarize([]float64{1, 1, 1}), Ours: summarize([]float64{3, 3, 9}), goal: goal{stat: byMedian, maxRatio: 4}},
 		{Row: "a", What: "same", Unit: "ms", Floor: "a commit", Bare: summarize([]float64{2.5}), Ours: summarize([]float64{3})},

@@ -1,8 +1,8 @@
 package bench
 
 import (
-	"errors"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -94,11 +94,8 @@ func TestChoose(t *testing.T) {
 		}
 	}
 	for _, names := range [][]string{{"z"}, {"a", ""}, {"list", "a"}, {"A"}} {
-		if _, err := selectRows(names); !errors.Is(err, ErrRow) {
-			t.Errorf("choose(%q): %v, want ErrRow", names, err)
-		}
-		if err := (Config{Rows: names}).Validate(); !errors.Is(err, ErrRow) {
-			t.Errorf("Validate of %q: %v, want ErrRow", names, err)
+		if err := (Config{Rows: names}).Validate(); err == nil || !strings.Contains(err.Error(), "there is no row") {
+			t.Errorf("Validate of %q: %v", names, err)
 		}
 	}
 }

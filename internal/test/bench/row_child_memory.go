@@ -23,7 +23,7 @@ func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, chil
 		l.logProgress("  not measured: %d children, since only %d pids are free; raise kernel.pid_max", children, free)
 		return nil
 	}
-	return l.withPair(gossip.LAN, func(_, c *realCluster) error {
+	return l.withEmptyCluster(gossip.LAN, func(c *realCluster) error {
 		l.cluster = c
 		defer func() { l.cluster = nil }()
 		if err := c.growTo(ctx, nodes); err != nil {

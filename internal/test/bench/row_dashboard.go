@@ -30,7 +30,7 @@ const (
 
 // rowDashboard is row (p): the cost and latency of the dashboard and of top.
 func (l *lab) rowDashboard(ctx context.Context) error {
-	if err := l.withPair(gossip.LAN, func(_, c *realCluster) error { return l.measureIdleNodeWithViewer(ctx, c) }); err != nil {
+	if err := l.withEmptyCluster(gossip.LAN, func(c *realCluster) error { return l.measureIdleNodeWithViewer(ctx, c) }); err != nil {
 		return err
 	}
 	return l.withFleet(ctx, clusterSize, measureViewers)

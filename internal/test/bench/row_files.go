@@ -25,7 +25,7 @@ const (
 
 // withStores starts a new cluster and calls measure. Afterwards it removes the cluster's folder, which may be large.
 func (l *lab) withStores(ctx context.Context, measure func(*realCluster) error) error {
-	return l.withPair(gossip.LAN, func(_, c *realCluster) error {
+	return l.withEmptyCluster(gossip.LAN, func(c *realCluster) error {
 		err := c.growTo(ctx, clusterSize)
 		if err == nil {
 			err = measure(c)

@@ -21,7 +21,7 @@ const (
 // rowRotate is row (j): key rotation in a cluster of 100 nodes. It fails if a request fails or a child
 // restarts. The children are exclusive, so a lost lease would cause a restart too.
 func (l *lab) rowRotate(ctx context.Context) error {
-	return l.withPair(gossip.WAN, func(_, c *realCluster) error {
+	return l.withEmptyCluster(gossip.WAN, func(c *realCluster) error {
 		for n := 5; n <= rotateNodes; n += 5 { // a few at a time, since the nodes share one machine
 			if err := c.growTo(ctx, n); err != nil {
 				return err

@@ -25,7 +25,7 @@ var rows = []row{
 	{"e", "time until the next write after the leader is killed", (*lab).rowWrite},
 	{"g", "failover of exclusive children after a node is killed or stops responding", (*lab).rowExclusive},
 	{"f", "processor time and memory of an idle node, and its memory for each child", (*lab).rowMemory},
-	{"h", "what TLS adds to a restart, to init and to join; time of a first login", (*lab).rowTLS},
+	{"h", "time of init, of join and of a first login", (*lab).rowSetup},
 	{"i", "TLS handshakes when 1,000 nodes connect to one node at once", (*lab).rowHandshakes},
 	{"j", "time to rotate the keys of 100 nodes while the cluster is in use", (*lab).rowRotate},
 	{"k", "latency through a port, compared with other proxies", (*lab).rowLatency},
@@ -77,7 +77,7 @@ func selectRows(names []string) ([]row, error) {
 			}
 		}
 		if !found {
-			return nil, fmt.Errorf("%w: there is no row %q: give %s or %s", ErrRow, name, strings.Join(rowIDs(), ", "), allRows)
+			return nil, fmt.Errorf("there is no row %q: give %s or %s", name, strings.Join(rowIDs(), ", "), allRows)
 		}
 	}
 	return chosen, nil
