@@ -65,7 +65,7 @@ func TestSessionSaysOnlyWhatIsNew(t *testing.T) {
 			l.t.Fatal(err)
 		}
 		<-time.After(time.Second)
-		all := open() // as an older agent does
+		all := open() // as an agent without orders does
 		if len(all.Orders) != 3 || len(all.Kept) > 0 {
 			l.t.Fatalf("with nothing held: %+v", all)
 		}

@@ -156,8 +156,8 @@ func AskLeaderForLevel(ctx context.Context, dir string) (level int, known bool) 
 }
 
 // sendRefusedHello returns a node's answer to a hello with a level that no cluster has, or nothing if there is no answer.
-// A leader refuses that hello before it touches the node's session, and names the cluster's level. Version 0.8 tells a
-// worker node the level in no other way.
+// A leader refuses that hello before it touches the node's session, and names the cluster's level. A worker node can learn
+// the level in no other way.
 func sendRefusedHello(ctx context.Context, dialer *mux.Dialer, addr string) (answer link.Down) {
 	conn, err := dialer.DialPurpose(ctx, addr, mux.Session)
 	if err != nil {

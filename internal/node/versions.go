@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"time"
 
 	"github.com/selfware/selfware/internal/answers/peerversion"
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/base/wait"
 )
 
@@ -20,12 +22,14 @@ import (
 const versionPollInterval = 250 * time.Millisecond
 
 // versionsCheckedFile records that a recent leader has accepted the node. From then on, an old node can no longer take part
-// in the cluster, so it must not keep this node from starting.
+// in the cluster, so it must not keep this node from starting. The file holds the oldest level that the check allowed,
+// because each release has to check again. Version 0.9 left it empty.
 const versionsCheckedFile = "versions-checked"
 
 func (n *Node) hasCheckedVersions() bool {
-	_, err := os.Stat(filepath.Join(n.dir, versionsCheckedFile))
-	return err == nil
+	text, _ := os.ReadFile(filepath.Join(n.dir, versionsCheckedFile))
+	level, err := strconv.Atoi(string(text))
+	return err == nil && level >= release.PreviousLevel
 }
 
 func (n *Node) checkVersions(ctx context.Context, apiAddrs []string) error {
@@ -76,7 +80,7 @@ func (n *Node) watchVersions(ctx context.Context) error {
 }
 
 func (n *Node) recordCheckedVersions() {
-	if err := writeFileAtomic(filepath.Join(n.dir, versionsCheckedFile), nil, 0o600); err != nil {
+	if err := writeFileAtomic(filepath.Join(n.dir, versionsCheckedFile), []byte(strconv.Itoa(release.PreviousLevel)), 0o600); err != nil {
 		n.log.Warn("the next start checks the versions of the other nodes again", "why", err)
 	}
 }

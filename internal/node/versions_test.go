@@ -2,11 +2,12 @@ package node
 
 import (
 	"errors"
-	"io"
+	"fmt"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"testing"
 
 	"github.com/selfware/selfware/cluster/mux"
@@ -28,9 +29,15 @@ func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(e.Dir, "peers"), []byte(`[{"id":"old","cluster":"`+oldIP+`:7401"}]`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err := startProgram(t.Context(), e)
-	if _, isTooOld := errors.AsType[*release.TooOldError](err); !isTooOld {
-		t.Fatalf("got %v", err)
+	record := filepath.Join(e.Dir, versionsCheckedFile)
+	for _, text := range []string{"", strconv.Itoa(release.PreviousLevel - 1), strconv.Itoa(release.PreviousLevel)} {
+		_, err := startProgram(t.Context(), e) // first without a record, then with those of earlier releases
+		if _, isTooOld := errors.AsType[*release.TooOldError](err); !isTooOld {
+			t.Fatalf("before the record %q: %v", text, err)
+		}
+		if err := os.WriteFile(record, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
 	}
 	for _, name := range []string{nodeKeyFile, "boot", "raft/raft.db"} {
 		if _, err := os.Stat(filepath.Join(e.Dir, name)); err == nil {
@@ -38,9 +45,6 @@ func TestNodeDoesNotStartBesideAnOldPeer(t *testing.T) {
 		}
 	}
 
-	if err := os.WriteFile(filepath.Join(e.Dir, versionsCheckedFile), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
 	n, err := startProgram(t.Context(), e)
 	if err != nil {
 		t.Fatal(err)
@@ -67,13 +71,15 @@ func TestNodeStopsWhenAnOldPeerStartsLater(t *testing.T) {
 	}
 }
 
-// serveOldVersion answers like the API of version 0.7.
+// serveOldVersion answers like the API of the release before the previous one.
 func serveOldVersion(t *testing.T, ip string) {
 	lis, err := net.Listen("tcp", ip+":7402")
 	if err != nil {
 		t.Fatal(err)
 	}
-	old := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"schema":1,"level":6}`) })}
+	old := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"schema":1,"level":%d}`, release.PreviousLevel-1)
+	})}
 	go old.Serve(lis)
 	t.Cleanup(func() { old.Close() })
 }
