@@ -20,8 +20,6 @@ import (
 	"github.com/selfware/selfware/internal/process/functions"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/internal/process/runner/logs"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // Embedding configures a node that runs within another program. The public package node fills it in.
@@ -206,36 +204,12 @@ func (n *Node) runChildTable(ctx context.Context) error {
 	return n.runner.Run(ctx)
 }
 
-func (n *Node) logReader() api.LogReader {
+// listProcesses lists the node's processes or, on an embedded node, its running functions.
+func (n *Node) listProcesses() []runner.Process {
 	if n.host != nil {
-		return noLogs{}
+		return n.host.table.Processes()
 	}
-	return n.runner
-}
-
-// listProcessesFunc returns a function that lists the node's processes or, on an embedded node, its
-// running functions.
-func (n *Node) listProcessesFunc() func() []runner.Process {
-	if n.host != nil {
-		return n.host.table.Processes
-	}
-	return n.runner.Live
-}
-
-// reloadFunc returns the function that reloads a child. It returns nil for an embedded node, since
-// functions cannot reload.
-func (n *Node) reloadFunc() func(context.Context, string) (string, error) {
-	if n.host != nil {
-		return nil
-	}
-	return n.runner.Reload
-}
-
-// noLogs is the api.LogReader of an embedded node, whose functions have no logs of their own.
-type noLogs struct{}
-
-func (noLogs) Logs(context.Context, string, logs.Options, func(logs.Line) error) error {
-	return fmt.Errorf("%w: it is a function, so its output is in the log of the program that runs it", logs.ErrNone)
+	return n.runner.Live()
 }
 
 // Cluster returns the part of the node that takes part in the cluster. The benchmark needs it for its embedded nodes.

@@ -15,8 +15,6 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/leader/notify"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/status/usage"
 )
 
@@ -26,27 +24,6 @@ var processStart = time.Now()
 type nodeMetrics struct {
 	diskWrites metrics.Histogram
 	connects   atomic.Int64
-}
-
-// newMonitoring returns what the API needs for usage, metrics and notifications.
-func (n *Node) newMonitoring() api.Monitoring {
-	meter := usage.NewMeter(n.listUsageRuns)
-	n.cluster.ObserveLogWrites(func(took time.Duration) {
-		meter.Writes.Observe(took)
-		n.metrics.diskWrites.Observe(took)
-	})
-	read := func() *usage.Sample {
-		sample := *meter.Read()
-		if n.ports != nil {
-			sample.Machine.RelayFault = n.ports.RelayFault()
-		}
-		return &sample
-	}
-	m := api.Monitoring{Usage: read, Disks: n.reportDisks, Notices: n.listNotices, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
-	if n.runner != nil {
-		m.Network = func() netmap.Faults { return n.runner.ContainerNetwork().Status().Faults() }
-	}
-	return m
 }
 
 // listUsageRuns lists the children that have a process, or wait for their files or volumes. The functions

@@ -358,17 +358,9 @@ func (n *Node) openAPI(dir string, c Config) error {
 	n.listenForTunnels(c.Shared)
 	host, _ := os.Hostname()
 	var err error
-	n.api, err = api.New(api.Config{
-		Doctor:  &api.Doctor{Examine: n.runDoctorChecks, Details: n.bundleDetails, TryContainer: n.tryContainer, ExamineOutside: n.examineOutside},
-		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logReader(), Live: n.listProcessesFunc(), Self: n.self, Peers: n.raftServers, Suspects: n.suspectNodes,
-		LastKnown: n.lastKnownState, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reloadFunc(), Exec: n.execInChild, Relay: n.relayForAPI(),
-		Certificate: n.keys.API, HasKeys: n.keys.hasClusterKeys, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
-		EncryptValues: n.cluster.EncryptValues,
-		SetSecrets:    n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping, WentBack: n.cluster.WentBack,
-		MirrorImages: n.mirrors.exchange.LastReports,
-		MirrorReport: n.mirrors.exchange.Report, RepairMirror: n.mirrors.local.Repair, CheckRepair: n.mirrors.local.CheckRepair,
-		MoreHosts: func() []string { return readAPINames(dir) },
-		Socket:    Socket(dir), Version: c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(), CallerRunsJudge: true,
+	n.api, err = api.New(n.cluster, n.newAPINode(), n.shipping, api.Config{
+		Self: n.self, Worker: n.settings.Worker(), Relay: n.relayForAPI(), Socket: Socket(dir), Version: c.Version,
+		Hosts: []string{host, n.settings.Advertise}, Logger: n.log.With("part", "api"),
 	})
 	return err
 }
@@ -385,29 +377,6 @@ func (n *Node) raftServers() []api.RaftServer {
 		peers = append(peers, peer)
 	}
 	return peers
-}
-
-// suspectNodes returns the gossip state of each node that gossip does not see as alive, by node id.
-func (n *Node) suspectNodes() map[string]string {
-	words := make(map[string]string)
-	for _, m := range n.gossip.Members() {
-		if m.State != gossip.Alive {
-			words[m.NodeID] = string(m.State)
-		}
-	}
-	return words
-}
-
-// lastKnownState returns what the API shows while no leader is known.
-func (n *Node) lastKnownState() api.LastKnown {
-	k := api.LastKnown{Alive: map[string]bool{n.self.ID: true}}
-	for _, m := range n.gossip.Members() {
-		if m.State == gossip.Alive {
-			k.Alive[m.NodeID] = true
-		}
-	}
-	k.Machine, k.AsOf = n.cluster.LastKnown()
-	return k
 }
 
 func (n *Node) close() error {

@@ -18,7 +18,7 @@ func (n *Node) listNotices() []notice.Notice {
 	if n.host != nil {
 		all = append(all, n.host.table.Notices()...)
 	}
-	all = append(all, childreport.LivenessNotices(n.listProcessesFunc()())...)
+	all = append(all, childreport.LivenessNotices(n.listProcesses())...)
 	// Stranded copies can be many, and must not crowd out what is urgent.
 	var urgent, stranded []notice.Notice
 	for _, found := range all {

@@ -97,8 +97,8 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[apitype.Gran
 }
 
 func (s *Server) lastKnownClusterTime() (now time.Duration) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { now = v.Clock() })
-	now = max(now, s.cfg.Now())
+	s.cluster.Machine().View(func(v fsm.View) { now = v.Clock() })
+	now = max(now, s.cluster.Now())
 	return now
 }
 
@@ -167,7 +167,7 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[apity
 // checkLimitsAreKept refuses terms that leave out a limit of the grant that they would replace.
 func (s *Server) checkLimitsAreKept(name string, next grantterms.Terms) error {
 	var grants []access.Grant
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+	s.cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
 	i := slices.IndexFunc(grants, func(g access.Grant) bool { return g.Name == name })
 	if i < 0 {
 		return nil
@@ -195,12 +195,12 @@ func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[apity
 	if err != nil {
 		return nil, badRequest("the hash is not hexadecimal: %v", err)
 	}
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
 	invitation := access.Hash(in.Body.Invitation)
 	var a fsm.Access
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { a = *v.Access() })
+	s.cluster.Machine().View(func(v fsm.View) { a = *v.Access() })
 	now := s.lastKnownClusterTime()
 	i := slices.IndexFunc(a.Grants, func(g access.Grant) bool {
 		return access.Same(g.Hash, hash) || access.Same(g.Invitation, invitation) && now < g.Invited && !g.Ended(now)
@@ -236,10 +236,10 @@ type rightsAnswer struct {
 // getRights returns the rights of the caller. Other nodes also call it, to check the callers that they
 // serve.
 func (s *Server) getRights(ctx context.Context, _ *struct{}) (*rightsAnswer, error) {
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	rights, err := s.rightsFromState(ctx, s.cfg.Cluster.Machine())
+	rights, err := s.rightsFromState(ctx, s.cluster.Machine())
 	if err != nil {
 		rights = access.Rights{}
 	}

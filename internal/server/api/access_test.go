@@ -13,7 +13,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // TestAnInvitation becomes a credential once, also if the answer is lost, and the credential counts until
@@ -91,11 +90,12 @@ func TestAnswersWithTheCAWaitForTheFirstKeys(t *testing.T) {
 		{"PUT", "/v1/access/ci", `{"role":"admin","print":true}`, "BEGIN CERTIFICATE"},
 		{"POST", "/v1/worker-tokens", "{}", "sw2-"},
 	} {
-		w := closedWorld(t, 2, func(c *api.Config) { c.Keys = authors{} })
+		w := newWorld(t, 2)
+		w.closeAPI()
 		created := make(chan struct{})
 		time.AfterFunc(100*time.Millisecond, func() {
 			defer close(created)
-			w.must(fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{Next: &fsm.Keys{Version: 1, State: 1, CA: [][]byte{{1}}}}})
+			w.createKeys()
 		})
 		if body := read(t, w.nodes[1].getAsRoot(t, tt.method, tt.path, tt.body)); !strings.Contains(body, tt.want) {
 			t.Errorf("%s %s: no %q in %s", tt.method, tt.path, tt.want, body)
@@ -203,7 +203,7 @@ func TestOneTreeAsOneUser(t *testing.T) {
 // TestTheLogSaysWhoAsked for what only an admin may do.
 func TestTheLogSaysWhoAsked(t *testing.T) {
 	var log strings.Builder
-	w := closedWorld(t, 1, func(c *api.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
+	w := closedWorld(t, 1, func(c *setup) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
 	w.nodes[0].tls(t)("POST", "/v1/nodes/n1/leave", "", w.grant(access.Grant{Name: "bob", Role: access.Admin}), header(apitype.HeaderBy, "ann"))
 	if !strings.Contains(log.String(), "operation=leave by=bob from=127.0.0.1") {
 		t.Errorf("%s", log.String())

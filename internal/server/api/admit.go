@@ -101,7 +101,7 @@ func (s *Server) locallyKnownRights(ctx context.Context, lacksGrants bool) (acce
 	if lacksGrants {
 		return access.Of(nil, callerOf(ctx), 0)
 	}
-	rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine())
+	rights, _, err := s.lookUpRights(ctx, s.cluster.Machine())
 	return rights, err
 }
 
@@ -145,7 +145,7 @@ func (s *Server) queryRights(ctx context.Context) (access.Rights, error) {
 // whose rights cannot be checked without a leader. The alert about a missing leader needs this series,
 // and /v1/health gives the same information to everyone.
 func (s *Server) leaderOnlyMetrics(r *http.Request) *bufferedAnswer {
-	leader, _ := s.cfg.Cluster.Leader()
+	leader, _ := s.cluster.Leader()
 	scraped := Scraped{Accept: r.Header.Get("Accept")}
 	page := scraped.renderPage(func(w *metrics.Writer) { w.Flag(metrics.LeaderKnown, leader != "") })
 	return &bufferedAnswer{status: http.StatusOK, header: http.Header{"Content-Type": {page.ContentType}}, body: page.Body}

@@ -35,7 +35,7 @@ func (s *Server) variablesToStore(list string) (names []string) {
 		return nil
 	}
 	names = strings.Fields(strings.ToValidUTF8(list, " "))
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if (&fsm.Command{Variables: names}).Needs().Level > v.Level() {
 			names = nil
 		}
@@ -47,7 +47,7 @@ func (s *Server) variablesToStore(list string) (names []string) {
 // message is the message of the command.
 func (s *Server) describeApplied(name, message string, r fsm.Result) (text string, revision int) {
 	text = "Applied " + name
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		t := v.Tree(name)
 		if t == nil || v.Index() < r.Index {
 			return
@@ -95,7 +95,7 @@ func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command
 	revision, warnings := 0, s.warningsOfRollback(cmd.Verb)
 	done, err := s.submitAndDescribe(ctx, in, cmd, func(r fsm.Result) string {
 		text := s.describeResult(r, accepted)
-		s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		s.cluster.Machine().View(func(v fsm.View) {
 			t := v.Tree(tree.TreeName(cmd.Verb.Path))
 			if t == nil || v.Index() < r.Index {
 				return

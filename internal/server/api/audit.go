@@ -21,7 +21,7 @@ func (s *Server) recordAction(ctx context.Context, in Written, action audit.Acti
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
 	defer cancel()
-	if _, err := s.cfg.Cluster.Submit(ctx, cmd); err != nil {
+	if _, err := s.cluster.Submit(ctx, cmd); err != nil {
 		s.log.Warn("cannot record a request in the events", "subject", subject, "by", cmd.By, "why", err)
 	}
 }

@@ -44,8 +44,8 @@ type auditWorld struct {
 
 func newAuditWorld(t *testing.T) *auditWorld {
 	a := &auditWorld{routes: make(map[string]string)}
-	a.world = newWorld(t, 3, func(c *api.Config) {
-		c.Keys, c.NotifyKeys, c.SetSecrets = a, a, a.setSecrets
+	a.world = newWorld(t, 3, func(c *setup) {
+		c.Keys, c.SetSecrets = a, a.setSecrets
 		c.SetSecret = func(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error) {
 			return a.setSecrets(ctx, cmd, map[string][]byte{name: value})
 		}
@@ -55,7 +55,7 @@ func newAuditWorld(t *testing.T) *auditWorld {
 		}
 		c.RepairMirror = func(context.Context, string) (string, error) { return "clean", nil }
 	})
-	a.must(fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{Next: &fsm.Keys{Version: 1, State: 1, CA: [][]byte{{1}}}}})
+	a.createKeys()
 	a.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
 	ask, token := a.nodes[1].tls(t), a.grant(access.Grant{Name: "janitor", Role: access.Admin})
 	a.send = func(method, path, body string) (int, string) { return ask(method, path, body, token) }
@@ -73,14 +73,7 @@ func newAuditWorld(t *testing.T) *auditWorld {
 	return a
 }
 
-func (a *auditWorld) Unlock(context.Context, string) error               { return nil }
-func (a *auditWorld) NotifyURL(*fsm.Machine, fsm.Sealed) (string, error) { return "", nil }
-
-func (a *auditWorld) SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notify, _ string) (fsm.Result, error) {
-	setting.URL = fsm.Sealed{Key: 1, Data: []byte("sealed")}
-	cmd.Type, cmd.Notify = fsm.TypeNotify, &fsm.NotifyChange{Set: &setting}
-	return a.leads().Submit(ctx, cmd)
-}
+func (a *auditWorld) Unlock(context.Context, string) error { return nil }
 
 func (a *auditWorld) setSecrets(ctx context.Context, cmd fsm.Command, values map[string][]byte) (fsm.Result, error) {
 	cmd.Type = fsm.TypeSecret
@@ -88,11 +81,6 @@ func (a *auditWorld) setSecrets(ctx context.Context, cmd fsm.Command, values map
 		cmd.Secrets = append(cmd.Secrets, fsm.SecretChange{Name: name, Key: 1, Data: value})
 	}
 	return a.leads().Submit(ctx, cmd)
-}
-
-func (m *member) SetHeartbeat(ctx context.Context, cmd fsm.Command, _ string) (fsm.Result, error) {
-	cmd.Type, cmd.Notify = fsm.TypeNotify, &fsm.NotifyChange{Heartbeat: &fsm.Sealed{Key: 1, Data: []byte("sealed")}}
-	return m.Submit(ctx, cmd)
 }
 
 // eventsAfter returns the sentences of the events that follow a log index.

@@ -47,12 +47,12 @@ func setsWithSnapshotsOf(v fsm.View, volume string) (sets []fsm.BackupSet) {
 }
 
 func (s *Server) findNamedBackup(ctx context.Context, name string) (b namedBackup, err error) {
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return b, err
 	}
 	b.volume, _, _ = strings.Cut(name, "@")
 	var sets []fsm.BackupSet
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		sets = setsWithSnapshotsOf(v, b.volume)
 		if i := slices.IndexFunc(v.BackupCopies(), func(c fsm.BackupCopy) bool { return c.Name() == name }); i >= 0 {
 			b.copy = v.BackupCopies()[i]

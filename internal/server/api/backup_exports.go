@@ -25,14 +25,11 @@ func (s *Server) addBackupExportRoute() {
 }
 
 func (s *Server) exportBackup(ctx context.Context, in *exportBackupInput) (*huma.StreamResponse, error) {
-	if err := s.checkVolumesWork(); err != nil {
-		return nil, err
-	}
 	b, err := s.findNamedBackup(ctx, in.Name)
 	if err != nil {
 		return nil, err
 	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if holder := v.Roster().Node(b.copy.Node); b.settings == nil && (holder == nil || holder.State != fsm.NodeAlive) {
 			err = message.Refuse(tree.ErrRefused, "backup.down", message.Plain(in.Name), message.Plain(b.copy.NodeName))
 		}
@@ -42,9 +39,9 @@ func (s *Server) exportBackup(ctx context.Context, in *exportBackupInput) (*huma
 	}
 	return s.bulkAnswer(tarType, func(w io.Writer) (err error) {
 		if b.settings == nil {
-			err = s.cfg.Shipping.ExportCopy(ctx, b.copy, w)
+			err = s.shipping.ExportCopy(ctx, b.copy, w)
 		} else {
-			err = s.cfg.Shipping.ExportSnapshot(ctx, b.snapshotOf(b.volume), b.settings, w)
+			err = s.shipping.ExportSnapshot(ctx, b.snapshotOf(b.volume), b.settings, w)
 		}
 		if err != nil {
 			return s.toProblemWithDefault(err, apitype.CodeRefused)

@@ -7,11 +7,10 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 func TestTokenDeploysATreeWithARepository(t *testing.T) {
-	w := newWorld(t, 1, func(c *api.Config) {
+	w := newWorld(t, 1, func(c *setup) {
 		c.SetSecret = func(context.Context, fsm.Command, string, []byte) (fsm.Result, error) { return fsm.Result{}, nil }
 	})
 	w.must(fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: "shop/key", Data: []byte("sealed")}})

@@ -166,7 +166,7 @@ func listMigrationCommands(v fsm.View, volumes []string) (commands []string) {
 }
 
 func (s *Server) cancelRestore(ctx context.Context, in *cancelRestoreInput) (_ *answer[apitype.Done], err error) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { _, err = findRestore(v, in.ID, in.Volume) })
+	s.cluster.Machine().View(func(v fsm.View) { _, err = findRestore(v, in.ID, in.Volume) })
 	if err != nil {
 		return nil, err
 	}

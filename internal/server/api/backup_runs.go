@@ -21,7 +21,7 @@ type cancelBackupInput struct {
 func (s *Server) cancelBackup(ctx context.Context, in *cancelBackupInput) (_ *answer[apitype.Done], err error) {
 	var set fsm.BackupSet
 	var isBackup bool
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { set, isBackup, err = findBackupToRun(v, in.Path) })
+	s.cluster.Machine().View(func(v fsm.View) { set, isBackup, err = findBackupToRun(v, in.Path) })
 	if err != nil {
 		return nil, err
 	}

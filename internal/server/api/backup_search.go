@@ -33,20 +33,17 @@ func (s *Server) searchBackups(ctx context.Context, in *backupSearchInput) (*ans
 	if err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
-		return nil, err
-	}
-	if err := s.checkVolumesWork(); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
 	var byRepository map[string][]string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { byRepository = groupNewVolumesByRepository(v, &file) })
+	s.cluster.Machine().View(func(v fsm.View) { byRepository = groupNewVolumesByRepository(v, &file) })
 	ctx, cancel := context.WithTimeoutCause(ctx, repositoryTimeout, errors.New("the repository has not answered in time"))
 	defer cancel()
 	list, settings := apitype.Backups{Backups: []apitype.Backup{}, Jobs: []apitype.BackupJob{}}, file.BackupsByVolume()
 	for _, repository := range sortedKeys(byRepository) {
 		volumes := byRepository[repository]
-		snapshots, err := s.cfg.Shipping.ListSnapshotsOfOtherClusters(ctx, volumes[0], settings[declaredName(volumes[0])])
+		snapshots, err := s.shipping.ListSnapshotsOfOtherClusters(ctx, volumes[0], settings[declaredName(volumes[0])])
 		if err != nil {
 			list.Faults = append(list.Faults, fmt.Sprintf("cannot read the repository of %s: %v", nameVolumes(volumes), err))
 		}

@@ -134,7 +134,7 @@ func (s *Server) addSnapshots(ctx context.Context, list *apitype.Backups, in *ba
 					continue
 				}
 				if others[snapshot.Volume] == nil {
-					others[snapshot.Volume] = s.cfg.Shipping.FindOtherVolumes(snapshot.Volume, slices.Concat(backups...))
+					others[snapshot.Volume] = s.shipping.FindOtherVolumes(snapshot.Volume, slices.Concat(backups...))
 				}
 				b := describeSnapshot(snapshot, backup)
 				if other, isOther := others[snapshot.Volume][snapshot.Identity]; isOther {
@@ -205,10 +205,7 @@ func (s *Server) listRepositories(ctx context.Context, list *apitype.Backups, se
 
 // listSnapshots returns the backups of a set's tree in its repository. damage says why some snapshots are left out.
 func (s *Server) listSnapshots(ctx context.Context, set fsm.BackupSet) (backups [][]restic.Snapshot, damage string, err error) {
-	if err := s.checkVolumesWork(); err != nil {
-		return nil, "", err
-	}
-	backups, err = s.cfg.Shipping.ListSnapshots(ctx, set.Volumes[0], set.Settings)
+	backups, err = s.shipping.ListSnapshots(ctx, set.Volumes[0], set.Settings)
 	if _, isPartial := errors.AsType[restic.UnreadableError](err); isPartial {
 		return backups, "the repository of " + set.Child() + " is damaged: " + err.Error(), nil
 	}

@@ -45,7 +45,7 @@ func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]
 		}
 	}
 	list := []apitype.Says{}
-	for _, p := range s.cfg.Live() {
+	for _, p := range s.node.Live() {
 		r := childreport.FromProcess(p)
 		if (in.Path == "" || r.Path == in.Path) && in.mayShow(r.Path) && r.HasText() {
 			list = append(list, saysOf(r, s.cfg.Self.Name))

@@ -7,12 +7,11 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // live makes the processes that a node holds.
 func live(of ...runner.Process) option {
-	return func(c *api.Config) {
+	return func(c *setup) {
 		if c.Self.Name == "n2" {
 			c.Live = func() []runner.Process { return of }
 		}

@@ -8,13 +8,12 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
 func TestPageOfChildren(t *testing.T) {
-	w := shopWorld(t, 1, func(c *api.Config) {
+	w := shopWorld(t, 1, func(c *setup) {
 		c.Usage = func() *usage.Sample {
 			return &usage.Sample{Children: []usage.ChildUsage{{Path: "pay/b", CPU: 1, Memory: 5}, {Path: "shop/store", CPU: 0.5, Memory: 7}}}
 		}

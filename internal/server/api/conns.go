@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/netconn"
 )
@@ -201,21 +200,10 @@ func waitForRequests(tables []*connTable, limit time.Duration) {
 	}
 }
 
-// removalNotifier is a Cluster that can tell when this node has been removed.
-type removalNotifier interface {
-	Left() <-chan struct{}
-}
-
-var _ removalNotifier = (*cluster.Node)(nil)
-
-// hasLeftCluster reports whether this node was removed from its cluster, if the Cluster can tell.
+// hasLeftCluster reports whether this node was removed from its cluster.
 func (s *Server) hasLeftCluster() bool {
-	node, ok := s.cfg.Cluster.(removalNotifier)
-	if !ok {
-		return false
-	}
 	select {
-	case <-node.Left():
+	case <-s.cluster.Left():
 		return true
 	default:
 		return false

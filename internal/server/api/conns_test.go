@@ -3,7 +3,6 @@ package api_test
 import (
 	"bufio"
 	"context"
-	"crypto/tls"
 	"io"
 	"net"
 	"net/http"
@@ -13,7 +12,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // send opens a connection and sends text, which need not be a whole request.
@@ -33,7 +31,7 @@ func (p *pipes) send(t *testing.T, text string) net.Conn {
 func stopDuring(t *testing.T, w *world, clients func(*pipes)) time.Duration {
 	t.Helper()
 	m := w.nodes[0]
-	s := must(api.New(api.Config{Cluster: alone{m}, Logs: &m.logs, Self: m.self, Peers: w.peers, Certificate: func() *tls.Certificate { return nil }}))(t)
+	s := must(m.newServer())(t)
 	p := &pipes{conns: make(chan net.Conn), over: make(chan struct{})}
 	ctx, cancel := context.WithCancel(t.Context())
 	stopped := make(chan error, 1)

@@ -5,13 +5,12 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/status/usage"
 )
 
 // The consumers of a disk belong to all trees, so only the list of problems may show them: it filters them.
 func TestFullDisksOfAllNodesAreProblems(t *testing.T) {
-	w := newWorld(t, 2, func(c *api.Config) {
+	w := newWorld(t, 2, func(c *setup) {
 		c.Usage = func() *usage.Sample { return new(usage.Sample) }
 		c.Disks = func() diskreport.NodeDisks {
 			consumers := []diskreport.Consumer{{Kind: diskreport.Volume, Name: "shop/data", Amount: 9}}

@@ -27,16 +27,6 @@ const (
 	containerTrialTimeout = 150 * time.Second
 )
 
-// Doctor checks this node and its machine.
-type Doctor struct {
-	Examine func(context.Context) doctor.Report
-	Details func(context.Context) doctor.NodeDetails
-	// TryContainer starts a container, and reports only on that. If it is nil, Examine answers such a request.
-	TryContainer func(context.Context) doctor.Report
-	// ExamineOutside reports only on traffic from and to the internet. If it is nil, Examine answers such a request.
-	ExamineOutside func() doctor.Report
-}
-
 // examinations is the part of Server that the doctor routes use.
 type examinations struct {
 	running atomic.Int32
@@ -89,9 +79,6 @@ func answerOnNode[T any](ctx context.Context, s *Server, in OfNode, do func() T)
 			return nil, redirectToNode(ctx, "the answer", &n.Body)
 		}
 	}
-	if s.cfg.Doctor == nil {
-		return nil, notFound("this node cannot check its machine")
-	}
 	defer s.examinations.running.Add(-1)
 	if s.examinations.running.Add(1) > maxExaminations {
 		return nil, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy, "too many checks of this node are running; retry in a moment")
@@ -101,13 +88,13 @@ func answerOnNode[T any](ctx context.Context, s *Server, in OfNode, do func() T)
 
 func (s *Server) getDoctorReport(ctx context.Context, in *doctorInput) (*answer[doctor.Report], error) {
 	return answerOnNode(ctx, s, in.OfNode, func() doctor.Report {
-		if in.Container && s.cfg.Doctor.TryContainer != nil {
-			return s.cfg.Doctor.TryContainer(ctx)
+		if in.Container {
+			return s.node.TryContainer(ctx)
 		}
-		if in.Outside && s.cfg.Doctor.ExamineOutside != nil {
-			return s.cfg.Doctor.ExamineOutside()
+		if in.Outside {
+			return s.node.ExamineOutside()
 		}
-		r := s.cfg.Doctor.Examine(ctx)
+		r := s.node.Examine(ctx)
 		r.Findings = append(r.Findings, s.refusedHostFindings()...)
 		return r
 	})
@@ -116,7 +103,7 @@ func (s *Server) getDoctorReport(ctx context.Context, in *doctorInput) (*answer[
 func (s *Server) getNodeDetails(ctx context.Context, in *detailsInput) (*answer[doctor.NodeDetails], error) {
 	return answerOnNode(ctx, s, in.OfNode, func() (d doctor.NodeDetails) {
 		if !in.Brief {
-			d = s.cfg.Doctor.Details(ctx)
+			d = s.node.Details(ctx)
 		}
 		d.Metrics = string(new(Scraped).renderPage(s.writeOwnMetrics).Body)
 		return d

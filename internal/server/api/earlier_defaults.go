@@ -39,7 +39,7 @@ func (s *Server) checkUnmarkedFile(in Written, text string, next *tree.Spec) err
 		return newProblem(http.StatusConflict, apitype.CodeRefused, "an older command may have left keys out of the file of "+next.Name+"; "+advice)
 	}
 	var harmful risk.List
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(next.Name); t != nil && !t.Spec().HasServiceRules() {
 			harmful = risk.CompareDefaults(t.Spec(), *next)
 		}

@@ -18,14 +18,11 @@ var encryptKey = regexp.MustCompile(`\bencrypt[\\"' \t]*:`)
 
 // encryptValues replaces the values in a file by names, and returns the new values for Command.Encrypted.
 func (s *Server) encryptValues(ctx context.Context, file *tree.Spec) (_ []fsm.SecretChange, err error) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = v.CheckEncryptedExist(file) })
-	switch {
-	case err != nil || !file.HasValuesToEncrypt():
+	s.cluster.Machine().View(func(v fsm.View) { err = v.CheckEncryptedExist(file) })
+	if err != nil || !file.HasValuesToEncrypt() {
 		return nil, err
-	case s.cfg.EncryptValues == nil:
-		return nil, badRequest("this node cannot encrypt values")
 	}
-	return s.cfg.EncryptValues(ctx, file)
+	return s.cluster.EncryptValues(ctx, file)
 }
 
 // hasEncryptedValues reports whether any stored revision of a tree has an encrypted value.
@@ -38,7 +35,7 @@ func (p *stateReader) hasEncryptedValues(treeName string) bool {
 // encryptValuesToApply is encryptValues on the leader.
 func (s *Server) encryptValuesToApply(ctx context.Context, file *tree.Spec) ([]fsm.SecretChange, error) {
 	if file.HasValuesToEncrypt() {
-		if err := s.cfg.Cluster.Verify(ctx); err != nil { // a new leader may not have applied the latest values yet
+		if err := s.cluster.Verify(ctx); err != nil { // a new leader may not have applied the latest values yet
 			return nil, err
 		}
 	}

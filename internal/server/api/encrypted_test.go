@@ -7,13 +7,12 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/tree"
 )
 
 func TestOnlyAdminsCompareEncryptedValues(t *testing.T) {
 	for role, want := range map[access.Role]string{access.Operate: "count as changed", access.Admin: `"changes":[]`} {
-		w := newWorld(t, 1, func(c *api.Config) {
+		w := newWorld(t, 1, func(c *setup) {
 			c.EncryptValues = func(_ context.Context, file *tree.Spec) ([]fsm.SecretChange, error) {
 				file.ReplaceValuesToEncrypt(func(_, _ string) string { return "shop/@stored" })
 				return nil, nil

@@ -28,7 +28,7 @@ func (s *Server) settleEnvFormats(running, next *tree.Spec) (notes []applynote.N
 
 func (s *Server) canStoreEitherEnvFormat() (can bool) {
 	example := fsm.Command{Tree: &tree.Spec{Children: []tree.ChildSpec{{Program: &tree.Program{EitherEnvFormat: true}}}}}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { can = example.Needs().Level <= v.Level() })
+	s.cluster.Machine().View(func(v fsm.View) { can = example.Needs().Level <= v.Level() })
 	return can
 }
 
@@ -37,11 +37,11 @@ func (s *Server) settleEnvFormatsToApply(ctx context.Context, next *tree.Spec) (
 	if len(envfile.ListWithoutFormat(next)) == 0 {
 		return nil, nil
 	}
-	if err := s.cfg.Cluster.Verify(ctx); err != nil { // a new leader may not have applied the latest revision yet
+	if err := s.cluster.Verify(ctx); err != nil { // a new leader may not have applied the latest revision yet
 		return nil, err
 	}
 	var running *tree.Spec
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(next.Name); t != nil {
 			running = new(t.Spec())
 		}

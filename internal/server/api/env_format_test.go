@@ -42,7 +42,7 @@ func TestDeployedChildKeepsItsEnvFormat(t *testing.T) {
 
 func TestEnvFileIsDeployedDuringAnUpgrade(t *testing.T) {
 	w := newEmptyWorld(t, 1)
-	w.createCluster(release.PreviousLevel)
+	w.createCluster(7) // the last level that cannot store an unknown format
 	cl := w.nodes[0].client(t)
 	if plan := must(cl.Plan(t.Context(), shopWithEnvFile))(t); plan.Refusal != "" {
 		t.Errorf("the plan is refused: %s", plan.Refusal)

@@ -216,7 +216,7 @@ func (f *eventStream) sendEvents(ctx context.Context) error {
 		return err
 	}
 	for {
-		changed := f.s.cfg.Cluster.Watch() // before reading, so that no change is missed
+		changed := f.s.cluster.Watch() // before reading, so that no change is missed
 		more, err := f.sendBatch()
 		switch {
 		case err != nil:
@@ -234,7 +234,7 @@ func (f *eventStream) sendEvents(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		}
-		if !f.stale && !f.s.cfg.Cluster.Leads() {
+		if !f.stale && !f.s.cluster.Leads() {
 			return nil // its events may be out of date; the client connects again
 		}
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 func places(events []apitype.Event) []string {
@@ -242,7 +241,7 @@ func TestStaleStreamIsOfTheNodeItself(t *testing.T) {
 }
 
 func TestStreamsAreCounted(t *testing.T) {
-	w := newWorld(t, 1, func(c *api.Config) { c.MaxStreams = 2 })
+	w := newWorld(t, 1, func(c *setup) { c.MaxStreams = 2 })
 	for range 2 {
 		openStream(t, w.nodes[0].web.URL+"/v1/events/stream").next()
 	}

@@ -211,7 +211,7 @@ func (s *Server) execInWorker(ctx context.Context, in *execInput) (*huma.StreamR
 	if err != nil {
 		return nil, err
 	}
-	process, err := s.cfg.Exec(ctx, tree.Ref{Path: in.Body.Path, Epoch: tree.Epoch(in.Body.Epoch)}, command)
+	process, err := s.node.Exec(ctx, tree.Ref{Path: in.Body.Path, Epoch: tree.Epoch(in.Body.Epoch)}, command)
 	if err != nil {
 		release()
 		return nil, cannotExecError(in.Body.Path+" on "+s.cfg.Self.Name, "%v", err)

@@ -14,7 +14,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/remote/execclient"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/tree"
 )
@@ -43,7 +42,7 @@ func (printingProcess) Close()                {}
 
 // execWorld has three nodes, of which the second runs shop/web/2 and the first runs shop/root.
 func execWorld(t *testing.T) *world {
-	w := newWorld(t, 3, func(c *api.Config) {
+	w := newWorld(t, 3, func(c *setup) {
 		c.Exec = func(_ context.Context, worker tree.Ref, command execstream.Command) (execstream.Process, error) {
 			return printingProcess(fmt.Sprint(c.Self.Name, " ", worker.Path, " ", command.Argv)), nil
 		}

@@ -75,8 +75,6 @@ func (m *member) countLooks() *atomic.Int32 {
 	return &m.looks
 }
 
-type option func(*api.Config)
-
 func newWorld(t *testing.T, n int, opts ...option) *world {
 	t.Helper()
 	w := newEmptyWorld(t, n, opts...)
@@ -108,6 +106,11 @@ func (w *world) createCluster(level int) {
 	}
 }
 
+// createKeys gives the cluster its first keys.
+func (w *world) createKeys() {
+	w.must(fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{Next: &fsm.Keys{Version: 1, State: 1, CA: [][]byte{{1}}}}})
+}
+
 func (w *world) join(i int, opts []option) {
 	t := w.t
 	port, err := net.Listen("tcp", "127.0.0.1:0")
@@ -120,11 +123,8 @@ func (w *world) join(i int, opts []option) {
 		Address: port.Addr().String(), Labels: map[string]string{"rack": fmt.Sprint(i)}, Version: "v1",
 	}
 	m.socket = filepath.Join(t.TempDir(), "api.sock")
-	cfg := api.Config{Cluster: m, Logs: &m.logs, Self: m.self, Socket: m.socket, Peers: w.peers, Version: "v1", HoldFor: 20 * time.Second}
-	for _, o := range opts {
-		o(&cfg)
-	}
-	if m.server, err = api.New(cfg); err != nil {
+	inWorld := func(c *setup) { c.Port, c.Socket, c.Version, c.HoldFor = port, m.socket, "v1", 20*time.Second }
+	if m.server, err = m.newServer(append([]option{inWorld}, opts...)...); err != nil {
 		t.Fatal(err)
 	}
 	m.web = httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
@@ -282,7 +282,7 @@ func (m *member) set(change func()) {
 	change()
 }
 
-// What follows makes a member an api.Cluster.
+// What follows is the log and the leader of an api.Cluster. fakeCluster adds the rest.
 
 func (m *member) Machine() *fsm.Machine { return m.machine }
 
@@ -410,8 +410,6 @@ func (m *member) RestoreSnapshot(_ context.Context, data []byte) error {
 	}
 	return nil
 }
-
-func (m *member) HTTP() net.Listener { return m.port }
 
 func (m *member) DialHTTP(ctx context.Context, node, addr string) (net.Conn, error) {
 	for _, other := range m.w.nodes {

@@ -12,7 +12,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/leader"
 	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/folder"
@@ -82,14 +81,6 @@ func (s *Server) addFileRoutes() {
 	addRoute(s, bulk, access.Admin, operation("POST", "read-blocks", one+"/read", "Download blocks of a folder", "", blocks), s.readBlocks)
 }
 
-// fileCoordinator returns the coordinator, or an error if the cluster cannot ship files.
-func (s *Server) fileCoordinator() (*leader.Coordinator, error) {
-	if s.cfg.Shipping == nil {
-		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, "the leader has no store, so the cluster cannot use `image` or `files`")
-	}
-	return s.cfg.Shipping, nil
-}
-
 // storeProblem converts an error of a node's store into an answer.
 func storeProblem(node string, err error) *apitype.Problem {
 	text := fmt.Sprintf("node %s: %v", node, err)
@@ -107,20 +98,16 @@ func storeProblem(node string, err error) *apitype.Problem {
 }
 
 func (s *Server) getTreeFiles(ctx context.Context, in *treeFilesInput) (*answer[fileapi.TreeFiles], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
 	current, index, err := s.readTreeSpec(ctx, Asked{}, in.Name)
 	if err != nil {
 		return nil, err
 	}
-	architectures, err := c.Architectures(ctx)
+	architectures, err := s.shipping.Architectures(ctx)
 	if err != nil {
 		return nil, err
 	}
 	files := fileapi.TreeFiles{Architectures: make(map[string]string), Current: listFolders(current)}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		files.Level = v.Level()
 		names := nodeNamesOf(v)
 		for id, arch := range architectures {
@@ -128,7 +115,7 @@ func (s *Server) getTreeFiles(ctx context.Context, in *treeFilesInput) (*answer[
 		}
 	})
 	present := make(map[plan.Folder]bool)
-	for _, report := range c.Reports() { // Architectures has waited for them
+	for _, report := range s.shipping.Reports() { // Architectures has waited for them
 		for _, f := range report.Have {
 			present[f] = true
 		}
@@ -170,12 +157,8 @@ func listFolders(s *tree.Spec) []fileapi.CurrentFiles {
 }
 
 func (s *Server) getFingerprints(ctx context.Context, in *folderInput) (*huma.StreamResponse, error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
 	return s.bulkAnswer(binaryType, func(w io.Writer) error {
-		body, err := c.Local().Fingerprints(c.WhileLocalAnswers(ctx), in.folder())
+		body, err := s.shipping.Local().Fingerprints(s.shipping.WhileLocalAnswers(ctx), in.folder())
 		if err != nil {
 			return storeProblem(s.cfg.Self.Name, err)
 		}
@@ -187,20 +170,16 @@ func (s *Server) getFingerprints(ctx context.Context, in *folderInput) (*huma.St
 
 // storeForUpload returns the leader's store. For a caller who may download the files of all trees, the store copies a folder
 // that another tree has.
-func (s *Server) storeForUpload(ctx context.Context, c *leader.Coordinator) *store.Client {
+func (s *Server) storeForUpload(ctx context.Context) *store.Client {
 	if rights, err := s.rightsFromReplica(ctx); err == nil && isClusterAdmin(rights) {
-		return c.Local().ReadingAllTrees()
+		return s.shipping.Local().ReadingAllTrees()
 	}
-	return c.Local()
+	return s.shipping.Local()
 }
 
 func (s *Server) beginUpload(ctx context.Context, in *beginUploadInput) (*answer[fileapi.MissingBlocks], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
 	f := plan.Folder{Tree: in.Name, Digest: in.Digest}
-	upload, err := s.storeForUpload(ctx, c).BeginUpload(c.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
+	upload, err := s.storeForUpload(ctx).BeginUpload(s.shipping.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}
@@ -208,22 +187,14 @@ func (s *Server) beginUpload(ctx context.Context, in *beginUploadInput) (*answer
 }
 
 func (s *Server) uploadBlocks(ctx context.Context, in *folderInput) (*answer[apitype.Done], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
-	if err := c.Local().UploadBlocks(c.WhileLocalAnswers(ctx), in.folder(), bulkBodyOf(ctx)); err != nil {
+	if err := s.shipping.Local().UploadBlocks(s.shipping.WhileLocalAnswers(ctx), in.folder(), bulkBodyOf(ctx)); err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}
 	return s.doneAnswer("the blocks are stored"), nil
 }
 
 func (s *Server) finishUpload(ctx context.Context, in *folderInput) (*answer[apitype.Done], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
-	if err := c.Local().FinishUpload(c.WhileLocalAnswers(ctx), in.folder()); err != nil {
+	if err := s.shipping.Local().FinishUpload(s.shipping.WhileLocalAnswers(ctx), in.folder()); err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}
 	return s.doneAnswer("the folder is complete"), nil
@@ -246,17 +217,13 @@ func (s *Server) readBlocks(ctx context.Context, in *readBlocksInput) (*huma.Str
 
 // copyFromHolder copies to w what open returns for the first store that has a folder and answers.
 func (s *Server) copyFromHolder(ctx context.Context, w io.Writer, f plan.Folder, open func(*store.Client) (io.ReadCloser, error)) error {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return err
-	}
-	holders, err := c.Holders(ctx, f)
+	holders, err := s.shipping.Holders(ctx, f)
 	if err != nil {
 		return err
 	}
 	problem := notFound("no reachable node has the folder %s of the tree %q", f.Digest, f.Tree)
 	for _, holder := range holders {
-		from, err := c.Client(holder.ID)
+		from, err := s.shipping.Client(holder.ID)
 		if err != nil {
 			continue // it has just left
 		}

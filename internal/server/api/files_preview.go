@@ -26,10 +26,6 @@ type previewInput struct {
 func (in *previewInput) treeOfFiles() string { return in.Name }
 
 func (s *Server) previewUpload(ctx context.Context, in *previewInput) (*answer[fileapi.FilesPreview], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
 	release, err := acquireSlot(ctx, s.capacity.previews)
 	if err != nil {
 		return nil, err
@@ -39,12 +35,12 @@ func (s *Server) previewUpload(ctx context.Context, in *previewInput) (*answer[f
 	if err != nil {
 		return nil, badRequest("cannot read the request body: %v", err)
 	}
-	local := s.storeForUpload(ctx, c)
+	local := s.storeForUpload(ctx)
 	askStore := local.PreviewUpload
 	if in.IgnoreRoom {
 		askStore = local.PreviewBlocks
 	}
-	upload, err := askStore(c.WhileLocalAnswers(ctx), plan.Folder{Tree: in.Name, Digest: in.Digest}, bytes.NewReader(encoded))
+	upload, err := askStore(s.shipping.WhileLocalAnswers(ctx), plan.Folder{Tree: in.Name, Digest: in.Digest}, bytes.NewReader(encoded))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}

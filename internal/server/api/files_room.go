@@ -41,20 +41,12 @@ type pruneInput struct {
 func (in *pruneInput) treeOfFiles() string { return in.Name }
 
 func (s *Server) pruneRevisions(ctx context.Context, in *pruneInput) (*answer[fileapi.RoomAnswer], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
-	dropped, err := c.Prune(ctx, in.Name, Written{By: in.By}.recordedAuthor(ctx))
+	dropped, err := s.shipping.Prune(ctx, in.Name, Written{By: in.By}.recordedAuthor(ctx))
 	return &answer[fileapi.RoomAnswer]{s.replicaIndex(), fileapi.RoomAnswer{Dropped: dropped}}, err
 }
 
 // answerRoomRequest completes d from the request, and passes it to the coordinator.
 func (s *Server) answerRoomRequest(ctx context.Context, name string, d leader.Deploy) (*answer[fileapi.RoomAnswer], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
 	rights, err := s.rightsFromReplica(ctx)
 	if err != nil {
 		return nil, err
@@ -76,7 +68,7 @@ func (s *Server) answerRoomRequest(ctx context.Context, name string, d leader.De
 	if d.Spec, err = parseResolvedFile(name, request.File); err != nil {
 		return nil, err
 	}
-	room, err := c.MakeRoom(ctx, d)
+	room, err := s.shipping.MakeRoom(ctx, d)
 	if errors.Is(err, store.ErrBadInput) {
 		return nil, badRequest("%v", err)
 	}

@@ -71,15 +71,11 @@ func specWithFolders(name string, digests []string) (*tree.Spec, error) {
 }
 
 func (s *Server) stageFiles(ctx context.Context, in *stageInput) (*answer[fileapi.StageProgress], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
 	staged, err := in.spec()
 	if err != nil {
 		return nil, err
 	}
-	p, err := awaitStage(ctx, c, staged)
+	p, err := awaitStage(ctx, s.shipping, staged)
 	if err != nil {
 		return nil, err
 	}
@@ -147,17 +143,13 @@ func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Re
 	if len(specs) == 0 {
 		return s.submitWithinShares(ctx, cmd)
 	}
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return r, err
-	}
 	for _, next := range specs {
 		if err := checkFilesResolved(next); err != nil {
 			return r, err
 		}
 	}
 	for began := time.Now(); ; {
-		err := c.Propose(ctx, specs, func() (err error) {
+		err := s.shipping.Propose(ctx, specs, func() (err error) {
 			r, err = s.submitWithinShares(ctx, cmd)
 			return err
 		})
@@ -187,7 +179,7 @@ func (s *Server) specsOf(cmd fsm.Command) (specs []*tree.Spec) {
 
 // revertTarget returns the spec that a rollback would restore, or nil if there is no such tree.
 func (s *Server) revertTarget(name string, version int) (target *tree.Spec) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		t := v.Tree(name)
 		switch {
 		case t == nil:

@@ -22,7 +22,6 @@ import (
 	"github.com/selfware/selfware/internal/leader"
 	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/remote/upload"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/tree"
@@ -57,8 +56,8 @@ func newFilesWorld(t *testing.T, n int) *filesWorld {
 func newFilesWorldAtLevel(t *testing.T, n, level int) *filesWorld {
 	t.Helper()
 	w := &filesWorld{stores: make(map[string]*memberStore), dir: t.TempDir(), endTerm: func() {}}
-	w.world = newEmptyWorld(t, n, func(cfg *api.Config) {
-		s := startMemberStore(t, cfg.Cluster.(*member), w.stores)
+	w.world = newEmptyWorld(t, n, func(cfg *setup) {
+		s := startMemberStore(t, cfg.member, w.stores)
 		w.stores[cfg.Self.ID], cfg.Shipping = s, s.coordinator
 	})
 	w.createCluster(level)

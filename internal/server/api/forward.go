@@ -85,10 +85,10 @@ func (s *Server) attemptRequest(w http.ResponseWriter, j *bufferedRequest) attem
 	switch {
 	case to.id != "" && to.id != s.cfg.Self.ID:
 		return s.forwardRequest(w, j, to)
-	case to.id != "", j.kind == local, j.kind == tunnel, j.stale && s.hasReplica(), s.cfg.Cluster.Leads():
+	case to.id != "", j.kind == local, j.kind == tunnel, j.stale && s.hasReplica(), s.cluster.Leads():
 		return s.attemptLocally(w, j)
 	}
-	to.id, to.addr = s.cfg.Cluster.Leader()
+	to.id, to.addr = s.cluster.Leader()
 	if to.id == "" || to.id == s.cfg.Self.ID {
 		if j.stale {
 			return attemptResult{problem: newProblem(http.StatusServiceUnavailable, apitype.CodeNoLeader,
@@ -102,7 +102,7 @@ func (s *Server) attemptRequest(w http.ResponseWriter, j *bufferedRequest) attem
 // hasReplica reports whether this node receives the log. A node without a vote does not: its copy of the
 // state is empty, or dates from when it lost its vote.
 func (s *Server) hasReplica() bool {
-	return slices.ContainsFunc(s.cfg.Peers(), func(p RaftServer) bool { return p.ID == s.cfg.Self.ID })
+	return slices.ContainsFunc(s.node.Peers(), func(p RaftServer) bool { return p.ID == s.cfg.Self.ID })
 }
 
 func noLeaderProblem(why string) *apitype.Problem {
@@ -326,7 +326,7 @@ func (s *Server) watchLeader(ctx context.Context, cancel context.CancelCauseFunc
 	for {
 		select {
 		case <-look.C:
-			if now, _ := s.cfg.Cluster.Leader(); now != id {
+			if now, _ := s.cluster.Leader(); now != id {
 				cancel(errLeaderChanged)
 				return
 			}
@@ -386,7 +386,7 @@ func (s *Server) dialNode(ctx context.Context, _, hostport string) (net.Conn, er
 	if v, ok := s.otherNodes.addrs.Load(node); ok {
 		addr = v.(string)
 	}
-	return s.cfg.Cluster.DialHTTP(ctx, node, addr)
+	return s.cluster.DialHTTP(ctx, node, addr)
 }
 
 // otherNodes is the part of Server that sends requests to other nodes.

@@ -116,7 +116,7 @@ func TestRequestsWaitForALeader(t *testing.T) {
 }
 
 func TestHoldingEnds(t *testing.T) {
-	w := newWorld(t, 2, func(c *api.Config) { c.HoldFor = 30 * time.Millisecond })
+	w := newWorld(t, 2, func(c *setup) { c.HoldFor = 30 * time.Millisecond })
 	w.lead(nil)
 	_, err := w.nodes[1].client(t).Status(t.Context())
 	wantCode(t, err, apitype.CodeNoLeader, "has no leader", "majority", "30ms")
@@ -128,7 +128,7 @@ func TestHoldingEnds(t *testing.T) {
 // TestANodeWithoutAVoteDoesNotLookEmpty: it does not receive the log, so the leader answers
 // even its stale reads. Without a leader they fail.
 func TestANodeWithoutAVoteDoesNotLookEmpty(t *testing.T) {
-	w := newWorld(t, 2, func(c *api.Config) {
+	w := newWorld(t, 2, func(c *setup) {
 		if c.Self.Name == "n2" {
 			c.Peers = func() []api.RaftServer { return []api.RaftServer{{ID: "NODE1ID", Voter: true}} }
 		}
@@ -216,7 +216,7 @@ func TestUncertainStaysUncertain(t *testing.T) {
 	for name, next := range after {
 		for _, asked := range []int{0, 1} {
 			t.Run(fmt.Sprintf("%s, asked at n%d", name, asked+1), func(t *testing.T) {
-				w := newWorld(t, 3, func(c *api.Config) { c.HoldFor = 100 * time.Millisecond })
+				w := newWorld(t, 3, func(c *setup) { c.HoldFor = 100 * time.Millisecond })
 				w.nodes[0].after = func(fsm.Result) error {
 					next(w)
 					return cluster.ErrUncertain
@@ -256,7 +256,7 @@ func TestUncertainWhenTheNodeStops(t *testing.T) {
 // TestARepeatByTheTransportIsUncertain: net/http repeats a request if a reused connection
 // breaks. The second answer does not tell what happened to the first attempt.
 func TestARepeatByTheTransportIsUncertain(t *testing.T) {
-	w := newWorld(t, 2, func(c *api.Config) { c.HoldFor = 100 * time.Millisecond })
+	w := newWorld(t, 2, func(c *setup) { c.HoldFor = 100 * time.Millisecond })
 	c := w.nodes[1].client(t)
 	must(c.Status(t.Context()))(t) // opens the connection
 	w.nodes[0].after = func(fsm.Result) error {

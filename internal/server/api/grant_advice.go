@@ -40,7 +40,7 @@ type callerGrant struct {
 // findCallerGrant looks in this node's replica for the grant of a caller that has a credential or a local account.
 func (s *Server) findCallerGrant(c access.Caller) callerGrant {
 	var grants []access.Grant
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+	s.cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
 	i := slices.IndexFunc(grants, func(g access.Grant) bool {
 		if c.Credential != nil {
 			return access.Same(g.Hash, c.Credential)
@@ -58,7 +58,7 @@ func (s *Server) findCallerGrant(c access.Caller) callerGrant {
 
 // fetchCallerGrant returns the grant of the caller of ctx. ok is false if the leader cannot be asked.
 func (s *Server) fetchCallerGrant(ctx context.Context) (g callerGrant, ok bool) {
-	if s.cfg.Cluster.Leads() {
+	if s.cluster.Leads() {
 		return s.findCallerGrant(callerOf(ctx)), true
 	}
 	ctx, cancel := context.WithTimeout(ctx, grantQueryTimeout)

@@ -16,7 +16,7 @@ import (
 
 // worldWithNonVoter is closed. Its nodes are the leader, a follower, and a node without a replica.
 func worldWithNonVoter(t *testing.T) *world {
-	w := closedWorld(t, 3, func(c *api.Config) {
+	w := closedWorld(t, 3, func(c *setup) {
 		all := c.Peers
 		c.Peers = func() []api.RaftServer {
 			return slices.DeleteFunc(all(), func(s api.RaftServer) bool { return s.ID == "NODE3ID" })

@@ -55,7 +55,7 @@ func (s *Server) isKnownHost(hostport string) bool {
 	}
 	host = strings.ToLower(strings.TrimSuffix(host, "."))
 	is := func(name string) bool { return strings.EqualFold(strings.TrimSuffix(name, "."), host) }
-	return s.hosts[host] || slices.ContainsFunc(s.cfg.MoreHosts(), is)
+	return s.hosts[host] || slices.ContainsFunc(s.node.MoreHosts(), is)
 }
 
 func isSameOrigin(origin, host string) bool {

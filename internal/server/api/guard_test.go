@@ -17,7 +17,7 @@ import (
 func host(name string) func(*http.Request) { return func(r *http.Request) { r.Host = name } }
 
 func TestHostsAndOrigins(t *testing.T) {
-	w := newWorld(t, 1, func(c *api.Config) { c.Hosts = []string{"Shop.Example"} })
+	w := newWorld(t, 1, func(c *setup) { c.Hosts = []string{"Shop.Example"} })
 	url, admin := "http://"+w.nodes[0].addr, w.grant(access.Grant{Name: "ann", Role: access.Admin})
 	for _, c := range []struct {
 		name, method string
@@ -66,7 +66,7 @@ func TestHostsAndOrigins(t *testing.T) {
 // serveOn runs a second server of a node on listeners of the test.
 func serveOn(t *testing.T, m *member, lis ...net.Listener) (stop func() error) {
 	t.Helper()
-	s := must(api.New(api.Config{Cluster: alone{m}, Logs: &m.logs, Self: m.self, Peers: m.w.peers}))(t)
+	s := must(m.newServer())(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	over := make(chan error, 1)
 	go func() { over <- s.Run(ctx, lis...) }()
@@ -76,11 +76,6 @@ func serveOn(t *testing.T, m *member, lis ...net.Listener) (stop func() error) {
 		return <-over
 	}
 }
-
-// alone is a member whose cluster port is served already.
-type alone struct{ *member }
-
-func (alone) HTTP() net.Listener { return nil }
 
 func TestUnixSocket(t *testing.T) {
 	w := newWorld(t, 1)
@@ -139,14 +134,14 @@ func TestRunTellsOfAListenerThatFails(t *testing.T) {
 	w := newWorld(t, 1)
 	tcp := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 	tcp.Close()
-	s := must(api.New(api.Config{Cluster: alone{w.nodes[0]}, Logs: &w.nodes[0].logs, Self: w.nodes[0].self, Peers: w.peers}))(t)
+	s := must(w.nodes[0].newServer())(t)
 	if err := s.Run(t.Context(), tcp); err == nil || !strings.Contains(err.Error(), "cannot serve the API") {
 		t.Errorf("error %v", err)
 	}
 }
 
 func TestConfigs(t *testing.T) {
-	if _, err := api.New(api.Config{HoldFor: -1}); err == nil || !strings.Contains(err.Error(), "a cluster") || !strings.Contains(err.Error(), "negative") {
+	if err := (api.Config{HoldFor: -1}).Validate(); err == nil || !strings.Contains(err.Error(), "id and name") || !strings.Contains(err.Error(), "negative") {
 		t.Errorf("error %v", err)
 	}
 	for _, c := range []client.Config{

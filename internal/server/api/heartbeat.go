@@ -2,11 +2,9 @@ package api
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/leader/notify"
 	"github.com/selfware/selfware/internal/model/notice"
@@ -25,11 +23,7 @@ func (s *Server) setHeartbeat(ctx context.Context, in *heartbeatInput) (*answer[
 	if err := to.Validate(); err != nil {
 		return nil, badRequest("%v", err)
 	}
-	sealer, canSeal := s.cfg.Cluster.(heartbeatSealer)
-	if !canSeal {
-		return nil, badRequest("this node cannot encrypt the URL")
-	}
-	r, err := sealer.SetHeartbeat(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, to.URL)
+	r, err := s.cluster.SetHeartbeat(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, to.URL)
 	if err != nil {
 		return nil, err
 	}
@@ -37,28 +31,18 @@ func (s *Server) setHeartbeat(ctx context.Context, in *heartbeatInput) (*answer[
 	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: message}}, nil
 }
 
-// heartbeatSealer is a Cluster that can encrypt and store the URL of the heartbeat.
-type heartbeatSealer interface {
-	SetHeartbeat(ctx context.Context, cmd fsm.Command, url string) (fsm.Result, error)
-}
-
-var _ heartbeatSealer = (*cluster.Node)(nil)
-
 func (s *Server) removeHeartbeat(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Heartbeat: new(fsm.Sealed)}}
 	return s.submitCommand(ctx, *in, cmd, "the heartbeat is no longer sent")
 }
 
 func (s *Server) storedHeartbeat() (url fsm.Sealed) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { url = v.Heartbeat() })
+	s.cluster.Machine().View(func(v fsm.View) { url = v.Heartbeat() })
 	return url
 }
 
 func (s *Server) decryptHeartbeat(url fsm.Sealed) (to notify.Receiver, err error) {
-	if s.cfg.NotifyKeys == nil {
-		return to, errors.New("this node cannot decrypt the URL")
-	}
-	if to.URL, err = s.cfg.NotifyKeys.NotifyURL(s.cfg.Cluster.Machine(), url); err != nil {
+	if to.URL, err = s.cluster.NotifyURL(s.cluster.Machine(), url); err != nil {
 		err = fmt.Errorf("cannot decrypt the URL: %w", err)
 	}
 	return to, err
@@ -91,13 +75,13 @@ func (s *Server) heartbeatNotices() []notice.Notice {
 type heartbeatCluster struct{ s *Server }
 
 func (c heartbeatCluster) URLVersion() uint64 {
-	if !c.s.cfg.Cluster.Leads() {
+	if !c.s.cluster.Leads() {
 		return 0
 	}
 	return c.s.storedHeartbeat().Version
 }
 
-func (c heartbeatCluster) Verify(ctx context.Context) error { return c.s.cfg.Cluster.Verify(ctx) }
+func (c heartbeatCluster) Verify(ctx context.Context) error { return c.s.cluster.Verify(ctx) }
 
 func (c heartbeatCluster) RequestURL(ctx context.Context) error {
 	to, err := c.s.decryptHeartbeat(c.s.storedHeartbeat())

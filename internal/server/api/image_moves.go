@@ -16,7 +16,7 @@ func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (warning string, 
 	if verb != "move" {
 		return "", nil
 	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		err = cmp.Or(decide.CheckMove(v, ask.Path, ask.To), checkImageMove(v, ask.Path, ask.To))
 		if text := decide.DescribeFilesLeftByMove(v, ask.Path, ask.To); text != "" {
 			warning = "\nwarning: " + text

@@ -55,7 +55,7 @@ func (s *Server) changeInstances(ctx context.Context, in *instancesInput) (*answ
 
 // splitByPresence sorts names into those that a pool has and those that it lacks.
 func (s *Server) splitByPresence(pool string, names []string) (present, absent []string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		t := v.Tree(tree.TreeName(pool))
 		if t == nil {
 			return
@@ -123,7 +123,7 @@ func (s *Server) describeVolumesOfNames(pool string, names []string) string {
 // namedPoolNotes says which names the named pools keep under a new file. A file that lacks such a pool is refused.
 func (s *Server) namedPoolNotes(next *tree.Spec) (notes []string) {
 	var pools map[string][]string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(next.Name); t != nil {
 			pools = t.AllNames()
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Keys changes the keys of the cluster; *cluster.Node implements it.
+// Keys is the part of Cluster that changes its keys.
 type Keys interface {
 	// Rotate replaces all keys.
 	Rotate(ctx context.Context, by string) error
@@ -26,10 +26,7 @@ type Keys interface {
 
 // changeKeys calls change with the cluster's keys, and answers with message if it succeeds.
 func (s *Server) changeKeys(message string, change func(Keys) error) (*answer[apitype.Done], error) {
-	if s.cfg.Keys == nil {
-		return nil, notFound("this node has no keys")
-	}
-	if err := change(s.cfg.Keys); err != nil {
+	if err := change(s.cluster); err != nil {
 		return nil, err
 	}
 	return s.doneAnswer(message), nil
@@ -39,8 +36,8 @@ func (s *Server) changeKeys(message string, change func(Keys) error) (*answer[ap
 // serveWithRetries try the request again.
 func (s *Server) checkFirstKeys() error {
 	var pending bool
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { pending = len(v.Keys().CA) == 0 })
-	if pending && s.cfg.Keys != nil {
+	s.cluster.Machine().View(func(v fsm.View) { pending = len(v.Keys().CA) == 0 })
+	if pending {
 		return noLeaderProblem("the cluster is still creating its keys, which waits until each node has connected or is lost")
 	}
 	return nil

@@ -20,7 +20,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -124,19 +123,11 @@ type logNamesInput struct {
 	Node string `query:"node" required:"true" maxLength:"256" doc:"Node to ask, by name or id"`
 }
 
-// logLister is a LogReader that can list its logs.
-type logLister interface {
-	LogNames(ctx context.Context, top string) ([]string, error)
-}
-
-var _ logLister = (*runner.Runner)(nil)
-
 func (s *Server) getLogNames(ctx context.Context, in *logNamesInput) (*answer[[]string], error) {
-	var names []string
-	err := s.redirectToLogNode(ctx, &logsInput{PathInput: in.PathInput, Node: in.Node})
-	if lister, canList := s.cfg.Logs.(logLister); canList && err == nil {
-		names, err = lister.LogNames(ctx, in.Path)
+	if err := s.redirectToLogNode(ctx, &logsInput{PathInput: in.PathInput, Node: in.Node}); err != nil {
+		return nil, err
 	}
+	names, err := s.node.LogNames(ctx, in.Path)
 	if err != nil {
 		return nil, err
 	}
@@ -252,7 +243,7 @@ func formatFirstWorkers(t *core.Tree, path string) string {
 
 // hasChildMovedAway reports whether a child is placed on another node, according to this node's replica.
 func (s *Server) hasChildMovedAway(path string) (gone bool) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(tree.TreeName(path)); t != nil {
 			st, ok := t.Child(path)
 			gone = ok && st.Node != "" && st.Node != s.cfg.Self.ID
@@ -275,7 +266,7 @@ func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, format log
 	}
 	w.Header().Set("Content-Type", format.contentType())
 	out := newLineBatcher(w, format, cancel)
-	err := s.cfg.Logs.Logs(ctx, path, opt, out.addLine)
+	err := s.node.Logs(ctx, path, opt, out.addLine)
 	began := out.close()
 	if err == nil || opt.Follow && ctx.Err() != nil {
 		return // a follower asks again, for example after the child has moved
@@ -314,7 +305,7 @@ func letReaderPause(ctx context.Context, w http.ResponseWriter) (end func()) {
 // cancelWhenChildMoves ends a followed log when its child has moved to another node.
 func (s *Server) cancelWhenChildMoves(ctx context.Context, cancel context.CancelCauseFunc, path string) {
 	for {
-		changed := s.cfg.Cluster.Watch()
+		changed := s.cluster.Watch()
 		if s.hasChildMovedAway(path) {
 			cancel(errChildMoved)
 			return

@@ -295,7 +295,7 @@ func TestNoAnswerIsAPage(t *testing.T) {
 
 // TestANodeWithoutACopyIsClosed also for what it answers itself.
 func TestANodeWithoutACopyIsClosed(t *testing.T) {
-	w := closedWorld(t, 2, func(c *api.Config) {
+	w := closedWorld(t, 2, func(c *setup) {
 		c.HasKeys, c.Peers = func() bool { return true }, func() []api.RaftServer { return nil }
 	})
 	ann, m := w.grant(access.Grant{Name: "ann", Role: access.View}), w.nodes[1]

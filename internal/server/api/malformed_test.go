@@ -25,7 +25,11 @@ func TestLogsRefuseAMalformedPath(t *testing.T) {
 
 // TestMalformedParametersAreNoServerErrors tries each parameter of each route.
 func TestMalformedParametersAreNoServerErrors(t *testing.T) {
-	base := shopWorld(t, 1).nodes[0].web.URL
+	w := newFilesWorld(t, 1)
+	w.createKeys()
+	w.must(applyShop(t))
+	w.start("shop/store", w.nodes[0], 42)
+	base := w.nodes[0].web.URL
 	var doc struct {
 		Paths map[string]map[string]struct{ Parameters []struct{ Name, In string } }
 	}

@@ -15,9 +15,6 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/leader/heartbeat"
 	"github.com/selfware/selfware/internal/leader/notify"
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/status/usagehistory"
 	"github.com/selfware/selfware/supervisor/breaker"
@@ -74,7 +71,7 @@ func (s *Server) redirectIfNoReplica(ctx context.Context) error {
 		return nil
 	}
 	leader := new(fsm.Node)
-	leader.ID, leader.Address = s.cfg.Cluster.Leader()
+	leader.ID, leader.Address = s.cluster.Leader()
 	if leader.ID == "" {
 		return newProblem(http.StatusBadGateway, apitype.CodeUnreachable, "this node has no copy of the state, and knows no leader; ask a node that votes")
 	}
@@ -246,11 +243,11 @@ func writeCounters(w *metrics.Writer, v fsm.View, f *metrics.Family, verdict tre
 const maxChildSeries = 2000
 
 func (s *Server) writeOwnMetrics(w *metrics.Writer) {
-	leader, _ := s.cfg.Cluster.Leader()
+	leader, _ := s.cluster.Leader()
 	w.Put(metrics.BuildInfo, 1, s.cfg.Version)
 	w.Flag(metrics.LeaderKnown, leader != "")
-	w.Flag(metrics.Leads, s.cfg.Cluster.Leads())
-	s.cfg.Metrics(w)
+	w.Flag(metrics.Leads, s.cluster.Leads())
+	s.node.WriteMetrics(w)
 	for k, name := range []string{local: "local", read: "read", write: "write"} {
 		w.Histogram(metrics.APIRequest, &s.requestTimes[k], name)
 	}
@@ -313,28 +310,6 @@ func writeChildMetrics(w *metrics.Writer, all []usage.ChildUsage) {
 	for _, name := range sortedKeys(cores) {
 		w.Put(metrics.UnmeasuredCPU, cores[name], name)
 	}
-}
-
-// Monitoring is the part of Config for usage, metrics and notifications. All of it is optional.
-type Monitoring struct {
-	// Usage measures this node and its children.
-	Usage func() *usage.Sample
-	// Disks reports the full disks of this node.
-	Disks func() diskreport.NodeDisks
-	// Network reports the faults of the network of this node's containers.
-	Network func() netmap.Faults
-	// Notices lists the other problems that only this node knows.
-	Notices func() []notice.Notice
-	// Metrics writes the metrics of this node that the API does not know itself.
-	Metrics func(*metrics.Writer)
-	// NotifyKeys is needed for notifications.
-	NotifyKeys NotifyKeys
-}
-
-// NotifyKeys encrypts and decrypts the URL of the receiver; *cluster.Node implements it.
-type NotifyKeys interface {
-	SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notify, url string) (fsm.Result, error)
-	NotifyURL(m *fsm.Machine, url fsm.Sealed) (string, error)
 }
 
 // monitoring is the part of Server for usage, metrics and notifications.

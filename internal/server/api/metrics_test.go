@@ -92,7 +92,7 @@ func TestSeriesOfChildrenAreBounded(t *testing.T) {
 		sample.Children = append(sample.Children, usage.ChildUsage{Path: fmt.Sprint("shop/", i), Memory: 10, MemoryLimit: 20, CPU: 0.5})
 	}
 	sample.Children = append(sample.Children, usage.ChildUsage{Path: "wiki/db", Memory: 7, MemoryLimit: 20})
-	w := newWorld(t, 2, func(c *api.Config) { c.Usage = func() *usage.Sample { return &sample } })
+	w := newWorld(t, 2, func(c *setup) { c.Usage = func() *usage.Sample { return &sample } })
 	page := w.nodes[0].scrape("/metrics?node=n2", "\nselfware_leads 0\n", "children_unmeasured 4\n", `memory_bytes{tree="shop",path=""} 40`, `cpu_cores{tree="shop"} 2`,
 		`memory_bytes{tree="wiki",path="wiki/db"} 7`)
 	if n := strings.Count(page, "memory_limit_bytes{"); n != 2000 {
@@ -102,7 +102,7 @@ func TestSeriesOfChildrenAreBounded(t *testing.T) {
 }
 
 func TestScrapeOfANodeWithoutAVote(t *testing.T) {
-	w := newWorld(t, 2, func(c *api.Config) {
+	w := newWorld(t, 2, func(c *setup) {
 		c.Peers = func() []api.RaftServer { return []api.RaftServer{{ID: "NODE1ID", Voter: true}} }
 	})
 	w.nodes[1].scrape("/v1/scrape", `"instance":"(cluster)"`, `"instance":"n2"`)
@@ -115,7 +115,7 @@ func TestScrapeOfANodeWithoutAVote(t *testing.T) {
 
 func TestUsageComesFromTheNodeOfAChild(t *testing.T) {
 	var readings atomic.Int32
-	w := newWorld(t, 3, func(c *api.Config) {
+	w := newWorld(t, 3, func(c *setup) {
 		c.Usage = func() *usage.Sample {
 			readings.Add(1)
 			return &usage.Sample{Children: []usage.ChildUsage{{Path: "shop/a", Memory: 7}, {Path: "shop/ab", Memory: 9, MemoryLimit: 10}, {Path: "shop/c"}}}

@@ -42,17 +42,14 @@ func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[api
 			return nil, redirectToNode(ctx, "the volume", &home.Body)
 		}
 	}
-	if s.cfg.RepairMirror == nil || in.DryRun && s.cfg.CheckRepair == nil {
-		return nil, cannotRepairError(in.Name, "its node keeps no mirrors")
-	}
 	if in.DryRun {
-		if err := s.cfg.CheckRepair(in.Name); err != nil {
+		if err := s.node.CheckRepair(in.Name); err != nil {
 			return nil, newProblem(http.StatusConflict, apitype.CodeRefused, "on "+s.cfg.Self.Name+", "+err.Error())
 		}
 		return s.doneAnswer("There is room to save the image of " + in.Name), nil
 	}
 	s.log.Info("repairing a volume", "volume", in.Name, "by", requestInfoOf(ctx).rights.Name)
-	summary, err := s.cfg.RepairMirror(ctx, in.Name)
+	summary, err := s.node.RepairMirror(ctx, in.Name)
 	if err != nil {
 		return nil, cannotRepairError(in.Name, err.Error())
 	}

@@ -28,10 +28,10 @@ type promoteInput struct {
 
 // mirrorReport returns what a node has reported about its image of a volume. Only the leader has reports.
 func (s *Server) mirrorReport(node string, volume fsm.Volume) (steps.Report, bool) {
-	if s.cfg.MirrorReport == nil || volume.Mirror == nil {
+	if volume.Mirror == nil {
 		return steps.Report{}, false
 	}
-	return s.cfg.MirrorReport(node, volume.Mirror.ID)
+	return s.node.MirrorReport(node, volume.Mirror.ID)
 }
 
 // addMirror adds the mirror of a volume to its description, if it has one.
@@ -115,12 +115,10 @@ func (s *Server) describeImagesOn(v fsm.View, nodeName string) string {
 			add(volume.Name, "mirrors", m.ID)
 		}
 	}
-	if s.cfg.MirrorImages != nil {
-		for _, r := range s.cfg.MirrorImages(node.ID) {
-			add(r.Volume, "mirrors", r.ID)
-			if r.HasSetAside {
-				add(r.Volume, "mirrors/kept", r.ID)
-			}
+	for _, r := range s.node.MirrorImages(node.ID) {
+		add(r.Volume, "mirrors", r.ID)
+		if r.HasSetAside {
+			add(r.Volume, "mirrors/kept", r.ID)
 		}
 	}
 	if len(images) == 0 {
@@ -172,7 +170,7 @@ func (s *Server) promoteVolume(ctx context.Context, in *promoteInput) (*answer[a
 	}
 	change := record.Change{Op: record.Force, Volume: in.Name, Node: in.Node}
 	var err error
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		volume, _ := v.Volume(in.Name)
 		if node, unknown := v.Node(in.Node); unknown == nil && volume.Mirror.HasImage() { // otherwise the state machine refuses
 			change.Copy, err = status.Reports(s.mirrorReport).ChooseCopy(v, volume, node, in.Kept)

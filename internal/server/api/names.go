@@ -20,7 +20,7 @@ func namesFor(v fsm.View, onlyTree string) nodeNames { return nodeNames(view.Nam
 // hideOtherPaths returns a sentence as a caller with rights for onlyTree may read it.
 func (s *Server) hideOtherPaths(onlyTree, sentence string) string {
 	if onlyTree != "" {
-		s.cfg.Cluster.Machine().View(func(v fsm.View) { sentence = namesFor(v, onlyTree).replaceIDs(sentence) })
+		s.cluster.Machine().View(func(v fsm.View) { sentence = namesFor(v, onlyTree).replaceIDs(sentence) })
 	}
 	return sentence
 }
@@ -45,7 +45,7 @@ func hideCycle(onlyTree string, err error) error {
 }
 
 func (s *Server) currentNodeNames() (n nodeNames) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { n = nodeNamesOf(v) })
+	s.cluster.Machine().View(func(v fsm.View) { n = nodeNamesOf(v) })
 	return n
 }
 

@@ -52,7 +52,7 @@ func (s *Server) setNetworkRange(ctx context.Context, in *networkInput) (*answer
 	if err != nil {
 		return nil, badRequest("cannot use the range: %v", err)
 	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = checkNewRange(v, next) })
+	s.cluster.Machine().View(func(v fsm.View) { err = checkNewRange(v, next) })
 	if err != nil {
 		return nil, err
 	}

@@ -41,10 +41,7 @@ func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[apityp
 	if err := to.Validate(); err != nil {
 		return nil, badRequest("%v", err)
 	}
-	if s.cfg.NotifyKeys == nil {
-		return nil, badRequest("this node cannot encrypt the URL")
-	}
-	r, err := s.cfg.NotifyKeys.SetNotify(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, fsm.Notify{Format: to.Format, Dashboard: to.Dashboard}, to.URL)
+	r, err := s.cluster.SetNotify(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, fsm.Notify{Format: to.Format, Dashboard: to.Dashboard}, to.URL)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +53,7 @@ func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[apitype
 }
 
 func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[apitype.NotifyStatus], error) {
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
 	set, to, err := s.notifyReceiver()
@@ -71,7 +68,7 @@ func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[apitype.No
 }
 
 func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
 	set, to, err := s.notifyReceiver()
@@ -104,10 +101,10 @@ func (s *Server) notifyReceiver() (set fsm.Notify, to notify.Receiver, err error
 	m.View(func(v fsm.View) { set, to.Cluster = v.Notify(), v.ClusterID() })
 	to.Format = set.Format
 	to.Dashboard = set.Dashboard
-	if set.Format == "" || s.cfg.NotifyKeys == nil {
+	if set.Format == "" {
 		return set, to, nil
 	}
-	if to.URL, err = s.cfg.NotifyKeys.NotifyURL(m, set.URL); err != nil {
+	if to.URL, err = s.cluster.NotifyURL(m, set.URL); err != nil {
 		err = fmt.Errorf("cannot decrypt the URL: %w", err)
 	}
 	return set, to, err
@@ -126,10 +123,10 @@ func (s *Server) RunNotifier(ctx context.Context, own *notify.Outbox) error {
 type notifierCluster struct{ s *Server }
 
 func (f notifierCluster) Leader() (known bool, term uint64) {
-	if f.s.cfg.Cluster.Leads() {
-		return true, f.s.cfg.Cluster.Term()
+	if f.s.cluster.Leads() {
+		return true, f.s.cluster.Term()
 	}
-	leader, _ := f.s.cfg.Cluster.Leader()
+	leader, _ := f.s.cluster.Leader()
 	return leader != "", 0
 }
 
@@ -172,6 +169,6 @@ func (f notifierCluster) Overview(ctx context.Context) view.Overview {
 }
 
 func (f notifierCluster) Save(ctx context.Context, version uint64, outbox string) error {
-	_, err := f.s.cfg.Cluster.Submit(ctx, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Version: version, Outbox: outbox}})
+	_, err := f.s.cluster.Submit(ctx, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Version: version, Outbox: outbox}})
 	return err
 }

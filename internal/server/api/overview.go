@@ -123,8 +123,8 @@ func (s *Server) cachedOverview(onlyTree string, usages []apitype.NodeUsage) vie
 // entry.
 func (s *Server) ClusterTime() time.Duration {
 	now := s.lastKnownClusterTime()
-	if !s.cfg.Cluster.Leads() {
-		entry, _ := s.cfg.Ages()
+	if !s.cluster.Leads() {
+		entry, _ := s.cluster.Ages()
 		now += entry
 	}
 	return now
@@ -139,7 +139,7 @@ func (s *Server) collectReports(k *leaderlessState) view.Reports {
 	for id := range f.suspects {
 		r.Silent[id] = id != f.leader
 	}
-	for _, id := range s.cfg.Unheard() {
+	for _, id := range s.cluster.Unheard() {
 		r.Silent[id] = true
 	}
 	for _, id := range sortedKeys(f.peers) {
@@ -148,7 +148,7 @@ func (s *Server) collectReports(k *leaderlessState) view.Reports {
 			r.Silent[id] = r.Silent[id] || k != nil && !k.Alive[id]
 		}
 	}
-	_, r.Age = s.cfg.Ages()
+	_, r.Age = s.cluster.Ages()
 	if k != nil && r.Age == 0 && !k.AsOf.IsZero() {
 		r.Age = max(0, time.Since(k.AsOf))
 	}
@@ -331,7 +331,7 @@ func (s *Server) fetchOutput(key outputKey) []string {
 // It reads the events, because the rollback may have removed that worker with its history.
 func (s *Server) findRolledBackRun(treeName string) tree.Decision {
 	var records []fsm.Record
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { records, _ = v.Records(0, -1, fsm.MaxRecords) })
+	s.cluster.Machine().View(func(v fsm.View) { records, _ = v.Records(0, -1, fsm.MaxRecords) })
 	var rollback *tree.Decision
 	for _, r := range slices.Backward(records) {
 		switch d := r.Decision; {
@@ -361,7 +361,7 @@ func (s *Server) fetchLogTail(path, node string, opt logs.Options) (lines []apit
 	case "":
 	case s.cfg.Self.ID:
 		opt.Details = true
-		_ = s.cfg.Logs.Logs(ctx, path, opt, func(l logs.Line) error {
+		_ = s.node.Logs(ctx, path, opt, func(l logs.Line) error {
 			lines = append(lines, apitype.LogLine{Stream: l.Stream, Source: l.Source, Text: l.Text, Event: l.Event})
 			return nil
 		})

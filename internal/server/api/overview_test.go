@@ -11,7 +11,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/process/runner/logs"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -24,7 +23,7 @@ func (w *world) crashStore(fatal bool) {
 }
 
 func TestProblemsWithoutAQuorum(t *testing.T) {
-	w := shopWorld(t, 3, func(c *api.Config) {
+	w := shopWorld(t, 3, func(c *setup) {
 		c.Ages = func() (entry, leader time.Duration) { return time.Hour, time.Minute }
 	})
 	w.lead(nil)
@@ -91,7 +90,7 @@ func TestDryRunKeepsToItsTree(t *testing.T) {
 // TestRegressionBudgetIsOfNow: it was that of the last crash, however long ago.
 func TestRegressionBudgetIsOfNow(t *testing.T) {
 	for now, want := range map[time.Duration]int{0: 1, 24 * time.Hour: 0} {
-		w := shopWorld(t, 2, func(c *api.Config) { c.Now = func() time.Duration { return now } })
+		w := shopWorld(t, 2, func(c *setup) { c.Now = func() time.Duration { return now } })
 		w.crashStore(false)
 		if y := must(w.nodes[0].client(t).Why(t.Context(), "shop/store"))(t); y.Budget.Used != want || y.Child.Budget.Used != want {
 			t.Errorf("at %v: %v and %v", now, y.Budget, y.Child.Budget)

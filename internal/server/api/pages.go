@@ -22,7 +22,6 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/model/action"
-	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/server/web"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/status/usagehistory"
@@ -105,7 +104,7 @@ func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
 // forwardPageToLeader gets a page from the leader. It is for a node without a replica.
 func (s *Server) forwardPageToLeader(w http.ResponseWriter, j *bufferedRequest) {
 	why := "This node has no vote, so it has no copy of the state, and it finds no leader. Open the page on a node that votes"
-	if id, addr := s.cfg.Cluster.Leader(); id != "" && j.r.Header.Get(headerForwarded) == "" {
+	if id, addr := s.cluster.Leader(); id != "" && j.r.Header.Get(headerForwarded) == "" {
 		v := s.forwardRequest(leaderPageWriter{w}, j, targetNode{id: id, addr: addr})
 		if v.done {
 			return
@@ -203,8 +202,8 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 func (s *Server) awaitCredential(ctx context.Context, credential string) {
 	is := func(g access.Grant) bool { return access.Same(g.Hash, access.Hash(credential)) }
 	for s.hasReplica() && ctx.Err() == nil {
-		changed, known := s.cfg.Cluster.Watch(), false
-		s.cfg.Cluster.Machine().View(func(v fsm.View) { known = slices.ContainsFunc(v.Access().Grants, is) })
+		changed, known := s.cluster.Watch(), false
+		s.cluster.Machine().View(func(v fsm.View) { known = slices.ContainsFunc(v.Access().Grants, is) })
 		if known {
 			return
 		}
@@ -228,8 +227,6 @@ type claimedNameKey struct{}
 
 // pageSource implements web.Source for this node.
 type pageSource struct{ *Server }
-
-var _ pagesource.Running = pageSource{}
 
 func (s pageSource) Moment() web.Moment {
 	k := s.stateWithoutLeader(Asked{Stale: true})

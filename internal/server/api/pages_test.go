@@ -105,7 +105,7 @@ func TestPagesActOnlyOnRequestsOfTheirOwn(t *testing.T) {
 }
 
 func TestPageForAnUnknownHost(t *testing.T) {
-	m := shopWorld(t, 1, func(c *api.Config) { c.MoreHosts = func() []string { return []string{"Known.lan"} } }).nodes[0]
+	m := shopWorld(t, 1, func(c *setup) { c.MoreHosts = func() []string { return []string{"Known.lan"} } }).nodes[0]
 	open := func(host string) *http.Response {
 		return get(t, "GET", "http://"+m.addr+"/", "", header("Accept", "text/html"), func(r *http.Request) { r.Host = host })
 	}
@@ -115,7 +115,7 @@ func TestPageForAnUnknownHost(t *testing.T) {
 }
 
 func TestPagesOfANodeWithoutAReplicaComeFromTheLeader(t *testing.T) {
-	w := closedWorld(t, 2, func(c *api.Config) {
+	w := closedWorld(t, 2, func(c *setup) {
 		c.Peers = func() []api.RaftServer { return []api.RaftServer{{ID: "NODE1ID", Voter: true}} }
 	})
 	m := w.nodes[1]
@@ -127,7 +127,7 @@ func TestPagesOfANodeWithoutAReplicaComeFromTheLeader(t *testing.T) {
 }
 
 func TestPagesLeaveStreamsToTheCommandLine(t *testing.T) {
-	base := shopWorld(t, 1, func(c *api.Config) { c.MaxStreams = 4 }).nodes[0].web.URL
+	base := shopWorld(t, 1, func(c *setup) { c.MaxStreams = 4 }).nodes[0].web.URL
 	const live = "/ui/live?page=/ui/"
 	for i, path := range []string{live, live, live, live, "/v1/events/stream"} {
 		res := get(t, "GET", base+path, "")

@@ -15,15 +15,14 @@ import (
 
 // checkPasswordFilesOf refuses a tree file whose basic_auth names a secret that is no password file.
 func (s *Server) checkPasswordFilesOf(file *tree.Spec) error {
-	opener, canOpen := s.cfg.Cluster.(valueOpener)
 	for _, name := range site.PasswordFileNames(file.Routes()) {
 		var sealed fsm.Sealed
 		var exists bool
-		s.cfg.Cluster.Machine().View(func(v fsm.View) { sealed, exists = v.Secret(name) })
-		if !exists || !canOpen { // the state machine refuses a missing secret
+		s.cluster.Machine().View(func(v fsm.View) { sealed, exists = v.Secret(name) })
+		if !exists { // the state machine refuses a missing secret
 			continue
 		}
-		value, err := opener.OpenValue(sealed)
+		value, err := s.cluster.OpenValue(sealed)
 		if err == nil {
 			err = checkPasswordFile(name, value)
 		}
@@ -37,7 +36,7 @@ func (s *Server) checkPasswordFilesOf(file *tree.Spec) error {
 // checkNewPasswordFiles checks the new values of the secrets that basic_auth names, or would name after a rollback.
 func (s *Server) checkNewPasswordFiles(values map[string][]byte) error {
 	var routes []site.Route
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { routes = routesWithRollbacks(v) })
+	s.cluster.Machine().View(func(v fsm.View) { routes = routesWithRollbacks(v) })
 	for _, name := range site.PasswordFileNames(routes) {
 		if value, isSet := values[name]; isSet {
 			if err := checkPasswordFile(name, value); err != nil {

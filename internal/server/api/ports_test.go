@@ -15,7 +15,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // fakeRelay listens for shop/web:http alone.
@@ -38,7 +37,7 @@ func (r fakeRelay) Ask(context.Context, relay.Request) (map[string]relay.Usage, 
 func withRelay(t *testing.T) (fakeRelay, option) {
 	r := fakeRelay{must(net.Listen("tcp", "127.0.0.1:0"))(t)}
 	t.Cleanup(func() { r.Close() })
-	return r, func(c *api.Config) { c.Relay = r }
+	return r, func(c *setup) { c.Relay = r }
 }
 
 func TestRightsForPorts(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 // TestVoterThatCatchesUp is shown as such, since it cannot yet replace another voter.
 func TestVoterThatCatchesUp(t *testing.T) {
 	behind := map[string]uint64{"NODE2ID": 9000, "NODE3ID": 2}
-	w := newWorld(t, 3, func(c *api.Config) {
+	w := newWorld(t, 3, func(c *setup) {
 		peers := c.Peers
 		c.Peers = func() []api.RaftServer {
 			all := peers()
@@ -40,7 +40,7 @@ func TestCopyWithoutAVote(t *testing.T) {
 	progress := map[string]cluster.Progress{
 		"NODE2ID": {Behind: 2, Known: true}, "NODE3ID": {Behind: 9, Silent: time.Minute},
 	}
-	w := newWorld(t, 3, func(c *api.Config) {
+	w := newWorld(t, 3, func(c *setup) {
 		peers := c.Peers
 		c.Peers = func() []api.RaftServer {
 			all := peers()

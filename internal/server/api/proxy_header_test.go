@@ -7,14 +7,12 @@ import (
 	"net"
 	"net/http"
 	"testing"
-
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 func TestProxyHeaderIsSkippedAndGivesNoRights(t *testing.T) {
 	cert, client := certified(t)
 	_, relay := withRelay(t)
-	m := closedWorld(t, 1, relay, func(c *api.Config) { c.Certificate = func() *tls.Certificate { return cert } }).nodes[0]
+	m := closedWorld(t, 1, relay, func(c *setup) { c.Certificate = func() *tls.Certificate { return cert } }).nodes[0]
 	for header, wantForStatus := range map[string]int{
 		"": http.StatusOK, // the test has the node's own account
 		"PROXY TCP4 127.0.0.1 127.0.0.1 40000 7402\r\n": http.StatusUnauthorized,

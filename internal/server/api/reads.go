@@ -26,7 +26,7 @@ func (s *Server) ensureFresh(ctx context.Context, in Asked) error {
 	if in.Stale {
 		return nil
 	}
-	return s.cfg.Cluster.Verify(ctx)
+	return s.cluster.Verify(ctx)
 }
 
 // answerRead answers a read with the result of build, after making sure that the state is fresh enough.
@@ -107,7 +107,7 @@ func (s *Server) getSpec(ctx context.Context, in *treeNameInput) (*rawAnswer, er
 		return nil, notFound("there is no tree %q", in.Name)
 	}
 	shown := *old
-	if rights, _, err := s.lookUpRights(ctx, s.cfg.Cluster.Machine()); err != nil || rights.Role < access.Admin || rights.Tree != "" {
+	if rights, _, err := s.lookUpRights(ctx, s.cluster.Machine()); err != nil || rights.Role < access.Admin || rights.Tree != "" {
 		shown = spec.HideRepositoryPasswords(shown)
 	}
 	return &rawAnswer{Index: index, ContentType: "application/yaml", ETag: `"` + fsm.Tag(*old) + `"`, Body: spec.Format(shown)}, nil
@@ -187,7 +187,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 		tag = fsm.Tag(*old)
 	}
 	var lostPorts map[string][]string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
+	s.cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
 	return apitype.Plan{
 		Tree: next.Name, New: old == nil, Tag: tag, Changes: changes,
 		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts,
@@ -199,7 +199,7 @@ func (s *Server) predictRefusal(onlyTree string, next *tree.Spec, others map[str
 	if err := checkFilesResolved(next); err != nil {
 		return "refused: " + err.Error()
 	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if err := cmp.Or(v.Refusal(next, others), decide.CheckPlacement(v, next)); err != nil {
 			refusal = namesFor(v, onlyTree).replaceIDs(hideCycle(onlyTree, err).Error())
 		}
@@ -269,10 +269,10 @@ type healthAnswer struct {
 }
 
 func (s *Server) getHealth(context.Context, *struct{}) (*healthAnswer, error) {
-	leader, _ := s.cfg.Cluster.Leader()
+	leader, _ := s.cluster.Leader()
 	h := &healthAnswer{Status: http.StatusOK}
 	h.Body = apitype.Health{
-		Status: "ok", Node: s.cfg.Self.Name, Leader: s.currentNodeNames().nameOf(leader), Leads: s.cfg.Cluster.Leads(), Index: s.replicaIndex(),
+		Status: "ok", Node: s.cfg.Self.Name, Leader: s.currentNodeNames().nameOf(leader), Leads: s.cluster.Leads(), Index: s.replicaIndex(),
 	}
 	if leader == "" {
 		h.Status, h.Body.Status = http.StatusServiceUnavailable, "no_leader"
@@ -292,7 +292,7 @@ func (s *Server) getHash(ctx context.Context, _ *struct{}) (*answer[apitype.Hash
 	}
 	defer done()
 	defer priority.RestSince(ctx, time.Now())
-	index, sum, err := s.cfg.Cluster.Machine().Hash()
+	index, sum, err := s.cluster.Machine().Hash()
 	if err != nil {
 		return nil, err
 	}
@@ -318,11 +318,11 @@ type leaderlessState struct {
 // stateWithoutLeader returns the state that a stale read shows while no leader is known. In all other
 // cases it returns nil.
 func (s *Server) stateWithoutLeader(in Asked) *leaderlessState {
-	if leader, _ := s.cfg.Cluster.Leader(); !in.Stale || leader != "" || s.cfg.LastKnown == nil {
+	if leader, _ := s.cluster.Leader(); !in.Stale || leader != "" {
 		return nil
 	}
-	k := &leaderlessState{LastKnown: s.cfg.LastKnown(), self: s.cfg.Self.ID, pids: make(map[string]int)}
-	for _, p := range s.cfg.Live() {
+	k := &leaderlessState{LastKnown: s.node.LastKnown(), self: s.cfg.Self.ID, pids: make(map[string]int)}
+	for _, p := range s.node.Live() {
 		k.pids[p.Name] = p.PID
 	}
 	return k
@@ -334,7 +334,7 @@ func (s *Server) machineFor(leaderless *leaderlessState) *fsm.Machine {
 	if leaderless != nil {
 		return leaderless.Machine
 	}
-	return s.cfg.Cluster.Machine()
+	return s.cluster.Machine()
 }
 
 // correctLocalChild updates the status of a child on the answering node from the processes that really

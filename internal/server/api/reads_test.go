@@ -15,7 +15,7 @@ func TestLastKnown(t *testing.T) {
 	asOf := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
 	var known *fsm.Machine
 	var live []runner.Process
-	w := shopWorld(t, 3, func(c *api.Config) {
+	w := shopWorld(t, 3, func(c *setup) {
 		if c.Self.Name != "n2" {
 			return
 		}

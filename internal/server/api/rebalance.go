@@ -56,7 +56,7 @@ func (s *Server) rebalance(ctx context.Context, in *rebalanceInput) (*answer[api
 	for _, cmd := range rebalanceCommands(moves) { // each names the runs that it moves, so a repetition does no harm
 		cmd.By = in.recordedAuthor(ctx)
 		cmd.Evict.Why += "; asked by " + cmd.By // the decisions quote only the reason
-		r, err := s.cfg.Cluster.Submit(ctx, cmd)
+		r, err := s.cluster.Submit(ctx, cmd)
 		if err != nil {
 			return nil, err
 		}

@@ -74,11 +74,8 @@ func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[api
 			return nil, err
 		}
 	}
-	if s.cfg.Reload == nil {
-		return nil, cannotReloadError(path, "its node runs no processes")
-	}
 	s.log.Info("reloading", "path", path, "by", requestInfoOf(ctx).rights.Name)
-	did, err := s.cfg.Reload(ctx, path)
+	did, err := s.node.Reload(ctx, path)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

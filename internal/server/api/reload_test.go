@@ -22,7 +22,7 @@ children:
 // TestReloadGoesToTheNodeOfTheChild: any node can be asked, and the one with the child reloads it, once.
 func TestReloadGoesToTheNodeOfTheChild(t *testing.T) {
 	var reloads atomic.Int32
-	w := newWorld(t, 3, func(c *api.Config) {
+	w := newWorld(t, 3, func(c *setup) {
 		c.Reload = func(_ context.Context, path string) (string, error) {
 			if reloads.Add(1); path == "shop/web/2" {
 				return "", errors.New("bad line")

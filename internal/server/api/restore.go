@@ -24,9 +24,6 @@ type restoreInput struct {
 }
 
 func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*answer[apitype.Done], error) {
-	if s.cfg.RestoreWithSecrets == nil {
-		return nil, badRequest("this node cannot encrypt secrets")
-	}
 	r := in.Body
 	return s.restoreBackup(r, func(state []byte, saved apitype.Saved) error {
 		if r.NotifyURL != "" {
@@ -35,7 +32,7 @@ func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*ans
 				return err
 			}
 		}
-		return s.cfg.RestoreWithSecrets(Written{By: in.By}.withAuthor(ctx), state, r.Secrets, r.NotifyURL)
+		return s.cluster.RestoreWithSecrets(Written{By: in.By}.withAuthor(ctx), state, r.Secrets, r.NotifyURL)
 	})
 }
 
@@ -46,7 +43,7 @@ type ownSettings struct {
 }
 
 func (s *Server) currentSettings() (own ownSettings) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { own = ownSettings{v.Access().Grants, v.Notify().Format != ""} })
+	s.cluster.Machine().View(func(v fsm.View) { own = ownSettings{v.Access().Grants, v.Notify().Format != ""} })
 	return own
 }
 
@@ -119,7 +116,7 @@ func describeRestoredGrants(saved, before, after []access.Grant) (lines []string
 
 // describeWaitingPinnedChildren names the children with move_after: never whose node has not joined yet.
 func (s *Server) describeWaitingPinnedChildren() (lines []string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		for _, r := range v.Pending(tree.MaxChildren) {
 			if r.Stays && v.AwaitsNodeNamed(r.Last) {
 				lines = append(lines, fmt.Sprintf("%s waits for a node named %s, and starts as soon as that node joins. Put its data there first.", r.Path, r.Last))

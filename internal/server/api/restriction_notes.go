@@ -23,7 +23,7 @@ func restrictionNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 func (s *Server) warningsOfRollback(verb *fsm.Verb) (note string) {
 	name := tree.TreeName(verb.Path)
 	old := s.revertTarget(name, verb.Version)
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if old == nil || v.Tree(name) == nil {
 			return
 		}

@@ -93,8 +93,8 @@ func (s *Server) callerRights(r *http.Request, k requestKind) (rights access.Rig
 		return s.rightsFromLeader(r.Context())
 	case k == local || acceptsStale(r, k):
 		return s.rightsFromReplica(r.Context())
-	case s.cfg.Cluster.Leads():
-		return s.rightsFromState(r.Context(), s.cfg.Cluster.Machine())
+	case s.cluster.Leads():
+		return s.rightsFromState(r.Context(), s.cluster.Machine())
 	}
 	return rights, cluster.ErrNotLeader
 }
@@ -112,7 +112,7 @@ func parseRightsHeader(header string) (rights access.Rights) {
 // use of the grant for recording.
 func (s *Server) rightsFromState(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
 	rights, noteUse, err := s.lookUpRights(ctx, m)
-	if noteUse && s.cfg.Cluster.Leads() {
+	if noteUse && s.cluster.Leads() {
 		select {
 		case s.auth.usedGrants <- rights.Name:
 		default: // the next request tries again
@@ -127,7 +127,7 @@ func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights acces
 	var a fsm.Access
 	var now time.Duration
 	m.View(func(v fsm.View) { a, now = *v.Access(), v.Clock() })
-	now = max(now, s.cfg.Now())
+	now = max(now, s.cluster.Now())
 	rights, err = access.Of(a.Grants, callerOf(ctx), now)
 	return rights, rights.Granted && shouldRecordGrantUse(a.Grants, rights.Name, now), err
 }
@@ -145,12 +145,12 @@ func (s *Server) recordGrantUses() {
 		select {
 		case name := <-s.auth.usedGrants:
 			var grants []access.Grant
-			s.cfg.Cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+			s.cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
 			if !shouldRecordGrantUse(grants, name, s.lastKnownClusterTime()) {
 				continue
 			}
 			cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: []string{name}}}
-			if _, err := s.cfg.Cluster.Submit(s.stopping, cmd); err != nil {
+			if _, err := s.cluster.Submit(s.stopping, cmd); err != nil {
 				s.log.Debug("cannot note the use of a grant", "name", name, "why", err)
 			}
 		case <-s.stopping.Done():
@@ -230,8 +230,8 @@ func (s *Server) recheckRights(ctx context.Context, deadline time.Time) (access.
 
 // rightsFromLeader returns the rights that the leader gives to the caller of ctx.
 func (s *Server) rightsFromLeader(ctx context.Context) (access.Rights, error) {
-	if s.cfg.Cluster.Leads() {
-		return s.rightsFromState(ctx, s.cfg.Cluster.Machine())
+	if s.cluster.Leads() {
+		return s.rightsFromState(ctx, s.cluster.Machine())
 	}
 	rights, _, err := s.askLeaderForRights(ctx)
 	switch c := callerOf(ctx); {
@@ -261,7 +261,7 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 
 // fetchLoginFromLeader returns the leader's answer to GET /v1/login, for the caller of ctx.
 func (s *Server) fetchLoginFromLeader(ctx context.Context) (rights access.Rights, header http.Header, err error) {
-	id, addr := s.cfg.Cluster.Leader()
+	id, addr := s.cluster.Leader()
 	if id == "" || id == s.cfg.Self.ID {
 		return rights, nil, cluster.ErrNotLeader
 	}
@@ -349,7 +349,7 @@ func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
 	var isReplaying bool // a node with keys has been in a closed cluster, so its replica still lacks the grants
 	judge := func() (access.Rights, error) {
 		m := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
-		m.View(func(v fsm.View) { isReplaying = !v.Access().Closed && s.cfg.HasKeys() })
+		m.View(func(v fsm.View) { isReplaying = !v.Access().Closed && s.node.HasKeys() })
 		return s.rightsFromState(ctx, m)
 	}
 	rights, err := judge()
@@ -369,7 +369,7 @@ func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
 
 // replicaIsRecent reports whether the replica was up to date within trustWithoutLeader.
 func (s *Server) replicaIsRecent(ctx context.Context) bool {
-	if s.cfg.Cluster.Leads() {
+	if s.cluster.Leads() {
 		s.auth.recency.markUpToDate(time.Now())
 		return true
 	}
@@ -385,14 +385,14 @@ func (s *Server) replicaIsRecent(ctx context.Context) bool {
 		return false
 	}
 	// Comparisons are only made on demand, so there may have been none before an election began.
-	_, sinceLeader := s.cfg.Ages()
+	_, sinceLeader := s.cluster.Ages()
 	return sinceLeader > 0 && sinceLeader < trustWithoutLeader
 }
 
 // compareWithLeader asks the leader for its log index, waits until the replica has reached it, and records
 // the result. Callers that arrive during a comparison share its result.
 func (s *Server) compareWithLeader(ctx context.Context) {
-	if leader, _ := s.cfg.Cluster.Leader(); leader == "" {
+	if leader, _ := s.cluster.Leader(); leader == "" {
 		return
 	}
 	release, err := acquireSlot(ctx, s.auth.recency.comparing)
@@ -412,7 +412,7 @@ func (s *Server) compareWithLeader(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	for changed := s.cfg.Cluster.Watch(); s.replicaIndex() < index; changed = s.cfg.Cluster.Watch() {
+	for changed := s.cluster.Watch(); s.replicaIndex() < index; changed = s.cluster.Watch() {
 		select {
 		case <-changed:
 		case <-ctx.Done():

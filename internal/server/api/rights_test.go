@@ -32,6 +32,7 @@ import (
 func closedWorld(t *testing.T, n int, opts ...option) *world {
 	t.Helper()
 	w := shopWorld(t, n, opts...)
+	w.createKeys()
 	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
 	w.isWebRemote.Store(true)
 	return w
@@ -325,7 +326,7 @@ func endsWithin(stream io.ReadCloser, limit time.Duration) bool {
 // TestUseIsNotedOnceADay: it is a write, so not for every request.
 func TestUseIsNotedOnceADay(t *testing.T) {
 	var now atomic.Int64
-	w := closedWorld(t, 1, func(c *api.Config) { c.Now = func() time.Duration { return time.Duration(now.Load()) } })
+	w := closedWorld(t, 1, func(c *setup) { c.Now = func() time.Duration { return time.Duration(now.Load()) } })
 	ask, ann := w.nodes[0].tls(t), w.grant(access.Grant{Name: "ann", Role: access.View})
 	before := w.lastIndex()
 	ask("GET", "/v1/status", "", ann)
@@ -385,8 +386,9 @@ func TestRemoteAccessEndsWithoutALeader(t *testing.T) {
 		w.start("shop/store", m, 1)
 		m.logs.write("shop/store", "stdout", "hello")
 		var lost time.Time
-		s := must(api.New(api.Config{Cluster: alone{m}, Logs: &m.logs, Self: m.self, Peers: w.peers,
-			Ages: func() (_, leader time.Duration) { return 0, time.Since(lost) }}))(t)
+		s := must(m.newServer(func(c *setup) {
+			c.Ages = func() (_, leader time.Duration) { return 0, time.Since(lost) }
+		}))(t)
 		<-time.After(time.Minute)
 		lost = time.Now()
 		w.lead(nil)
@@ -423,7 +425,7 @@ func TestRemoteAccessEndsWithoutALeader(t *testing.T) {
 // TestARestartedVoterWaitsForItsReplica: old state counts for nothing, even once a leader is known. Root on the
 // machine is served all the time.
 func TestARestartedVoterWaitsForItsReplica(t *testing.T) {
-	w := closedWorld(t, 2, func(c *api.Config) {
+	w := closedWorld(t, 2, func(c *setup) {
 		c.Ages = func() (_, leader time.Duration) { return 0, time.Millisecond }
 	})
 	eve, ann := w.grant(access.Grant{Name: "eve", Role: access.Operate}), w.grant(access.Grant{Name: "ann", Role: access.Operate})
@@ -450,7 +452,7 @@ func TestARestartedVoterWaitsForItsReplica(t *testing.T) {
 
 // TestAnEmptyReplicaDoesNotOpenTheAPI: a voter with keys has such a replica until it has replayed its log.
 func TestAnEmptyReplicaDoesNotOpenTheAPI(t *testing.T) {
-	w := newEmptyWorld(t, 2, func(c *api.Config) { c.HasKeys = func() bool { return true } })
+	w := newEmptyWorld(t, 2, func(c *setup) { c.HasKeys = func() bool { return true } })
 	w.holdBack(w.nodes[1])
 	w.createCluster(fsm.MaxLevel)
 	w.closeAPI()

@@ -14,7 +14,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
 )
@@ -30,7 +29,7 @@ func shopWorld(t *testing.T, n int, opts ...option) *world {
 }
 
 func TestStatus(t *testing.T) {
-	w := shopWorld(t, 3, func(c *api.Config) {
+	w := shopWorld(t, 3, func(c *setup) {
 		c.Suspects = func() map[string]string { return map[string]string{"NODE3ID": "dead", "NODE1ID": "dead"} }
 	})
 	st := must(w.nodes[2].client(t).Status(t.Context()))(t)

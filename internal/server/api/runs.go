@@ -44,7 +44,7 @@ func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[apitype
 	cmd := fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: in.Body.Path, Args: in.Body.Args}}
 	var set fsm.BackupSet
 	var isBackup bool
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { set, isBackup, err = findBackupToRun(v, in.Body.Path) })
+	s.cluster.Machine().View(func(v fsm.View) { set, isBackup, err = findBackupToRun(v, in.Body.Path) })
 	request := repostate.Request{AcceptsNew: in.Body.AcceptNewRepository, ChecksAll: in.Body.Check}
 	switch rights := requestInfoOf(ctx).rights; {
 	case err != nil:
@@ -86,7 +86,7 @@ func (s *Server) checkJobArgsAllowed(rights access.Rights, path string) (tag str
 		return "", nil
 	}
 	tag = fsm.TagNone
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(tree.TreeName(path)); t != nil {
 			file := t.Spec()
 			tag, err = fsm.Tag(file), s.checkProgramRights(rights.As, &file)

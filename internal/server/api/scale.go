@@ -27,7 +27,7 @@ func isScalable(v fsm.View, t *core.Tree, path string) bool {
 }
 
 func (s *Server) scaleNotes(next *tree.Spec) (notes []string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(next.Name); t != nil {
 			notes = scaleNotes(t.Scaled(), next)
 		}

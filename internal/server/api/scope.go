@@ -229,7 +229,7 @@ func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb,
 	if user == "" || verb == tree.RolloutPause {
 		return nil
 	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		t := v.Tree(tree.TreeName(ask.Path))
 		if t == nil {
 			return // the state machine refuses an unknown tree

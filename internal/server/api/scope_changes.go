@@ -12,7 +12,7 @@ import (
 func (s *Server) checkChangeRights(rights access.Rights, change fields.Change) error {
 	var current *tree.Spec
 	var isForRestic map[string]bool
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(rights.Tree); t != nil {
 			current, isForRestic = new(t.Spec()), findSecretsOfRestic(t)
 		}

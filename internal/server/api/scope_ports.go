@@ -69,7 +69,7 @@ func (s *Server) checkPortRights(rights access.Rights, file *tree.Spec) (err err
 	if len(wanted) == 0 || rights.Role < access.Admin { // an operator can only roll back to a file that an admin has applied
 		return nil
 	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		var existing []portReference
 		if t := v.Tree(file.Name); t != nil {
 			existing = slices.Concat(portReferencesOf(new(t.Spec())), portReferencesOf(t.RollbackSpec()))

@@ -103,7 +103,7 @@ func (s *Server) lockTreeFor(ctx context.Context, name string, change fields.Cha
 			return nil, err
 		}
 		var hasVolumes bool
-		s.cfg.Cluster.Machine().View(func(v fsm.View) { hasVolumes = poolHasVolumes(v, change.Add.Path) })
+		s.cluster.Machine().View(func(v fsm.View) { hasVolumes = poolHasVolumes(v, change.Add.Path) })
 		if !hasVolumes {
 			return unlock, nil
 		}
@@ -118,7 +118,7 @@ func (s *Server) lockTree(ctx context.Context, name string, units int64) (unlock
 	if err := changing.Acquire(ctx, units); err != nil {
 		return nil, err
 	}
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		changing.Release(units)
 		return nil, err
 	}
@@ -144,7 +144,7 @@ func (s *Server) submitWithinShares(ctx context.Context, cmd fsm.Command) (fsm.R
 	if err := s.checkDeletionKeepsCertificates(ctx, cmd); err != nil {
 		return fsm.Result{}, err
 	}
-	submit := func(ctx context.Context) (fsm.Result, error) { return s.cfg.Cluster.Submit(ctx, cmd) }
+	submit := func(ctx context.Context) (fsm.Result, error) { return s.cluster.Submit(ctx, cmd) }
 	switch specs := s.specsOf(cmd); {
 	case len(specs) > 0: // a caller with rights for one tree cannot apply more than one file
 		isOperator := requestInfoOf(ctx).rights.Role < access.Admin
@@ -200,7 +200,7 @@ func (s *Server) checkShares(name string, change fields.Change) error {
 	imports := slices.Clone(t.imports) // before the state is read, so that an import that ends now is in one of them
 	t.mu.Unlock()
 	var has fields.Holdings
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		has = holdingsOf(v, name)
 		if t := v.Tree(name); t != nil && (change.Add == nil || poolHasVolumes(v, change.Add.Path)) { // most adds need no copy of the pool
 			has.Names = t.AllNames()

@@ -12,7 +12,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/keys"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -76,7 +75,7 @@ func TestVolumesOfADeletedTreeCount(t *testing.T) {
 // TestConcurrentSecretsStayWithinTheShare encrypts the values, so that it also checks how their size is counted.
 func TestConcurrentSecretsStayWithinTheShare(t *testing.T) {
 	var w *world
-	w = newWorld(t, 2, func(c *api.Config) {
+	w = newWorld(t, 2, func(c *setup) {
 		c.SetSecret = func(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error) {
 			data, err := make(keys.StateKey, 32).Seal(name, value)
 			if err != nil {
@@ -107,7 +106,7 @@ func TestConcurrentSecretsStayWithinTheShare(t *testing.T) {
 }
 
 func TestOneTreeLeavesStreamsToOthers(t *testing.T) {
-	m := worldOfRoles(t, func(c *api.Config) { c.MaxStreams = 4 }).nodes[0]
+	m := worldOfRoles(t, func(c *setup) { c.MaxStreams = 4 }).nodes[0]
 	for i, c := range []struct {
 		credential string
 		want       int

@@ -77,7 +77,7 @@ func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[apityp
 		return nil, err
 	}
 	r, err := s.commitWithinShares(ctx, secretsChange(map[string][]byte{in.Name: in.RawBody}), func(ctx context.Context) (fsm.Result, error) {
-		return s.cfg.SetSecret(ctx, cmd, in.Name, in.RawBody)
+		return s.cluster.SetSecret(ctx, cmd, in.Name, in.RawBody)
 	})
 	if err != nil {
 		return nil, err
@@ -86,9 +86,6 @@ func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[apityp
 }
 
 func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer[apitype.Done], error) {
-	if s.cfg.SetSecrets == nil {
-		return nil, badRequest("this node cannot encrypt secrets")
-	}
 	names := sortedKeys(in.Body.Values)
 	for _, name := range names {
 		if err := tree.CheckSecret(name); err != nil {
@@ -102,7 +99,7 @@ func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer
 		return nil, err
 	}
 	r, err := s.commitWithinShares(ctx, secretsChange(in.Body.Values), func(ctx context.Context) (fsm.Result, error) {
-		return s.cfg.SetSecrets(ctx, cmd, in.Body.Values)
+		return s.cluster.SetSecrets(ctx, cmd, in.Body.Values)
 	})
 	if err != nil {
 		return nil, err

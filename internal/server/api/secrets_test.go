@@ -9,7 +9,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // vault encrypts as little as a fake can, and notes what it was given.
@@ -29,7 +28,7 @@ func (v *vault) set(ctx context.Context, cmd fsm.Command, name string, value []b
 // stays.
 func TestSecretRoutes(t *testing.T) {
 	v := &vault{}
-	w := newWorld(t, 2, func(c *api.Config) { c.SetSecret = v.set })
+	w := newWorld(t, 2, func(c *setup) { c.SetSecret = v.set })
 	v.w = w
 	c := w.nodes[1].client(t)
 	const file = "name: shop\nchildren: [{id: api, run: ./api, secrets: {db: shop/web/db}}]"
@@ -58,7 +57,7 @@ func TestSecretRoutes(t *testing.T) {
 // For a secret, that would give a short value away.
 func TestIDOfASecretTellsNothing(t *testing.T) {
 	v := &vault{}
-	w := newWorld(t, 1, func(c *api.Config) { c.SetSecret = v.set })
+	w := newWorld(t, 1, func(c *setup) { c.SetSecret = v.set })
 	v.w = w
 	for _, value := range []string{"1234", "1235"} {
 		r, err := http.NewRequest(http.MethodPut, w.nodes[0].web.URL+"/v1/secrets/shop/pin", strings.NewReader(value))
@@ -81,7 +80,7 @@ func TestIDOfASecretTellsNothing(t *testing.T) {
 // values.
 func TestSetSeveralSecrets(t *testing.T) {
 	var ids []string
-	w := newWorld(t, 1, func(c *api.Config) {
+	w := newWorld(t, 1, func(c *setup) {
 		c.SetSecrets = func(_ context.Context, cmd fsm.Command, _ map[string][]byte) (fsm.Result, error) {
 			ids = append(ids, cmd.Request)
 			return fsm.Result{Unchanged: []string{"shop/user"}}, nil

@@ -14,15 +14,19 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/leader"
 	"github.com/selfware/selfware/internal/leader/judge"
 	"github.com/selfware/selfware/internal/server/web"
 )
 
 // Server is the API of one node. Create it with New; Run serves it.
 type Server struct {
-	cfg   Config
-	log   *slog.Logger
-	hosts map[string]bool
+	cfg      Config
+	cluster  Cluster
+	node     LocalNode
+	shipping *leader.Coordinator // distributes files and moves volumes
+	log      *slog.Logger
+	hosts    map[string]bool
 
 	mux   *http.ServeMux
 	huma  huma.API
@@ -47,13 +51,14 @@ type Server struct {
 }
 
 // New returns a server. It serves nothing before Run.
-func New(cfg Config) (*Server, error) {
+func New(cluster Cluster, node LocalNode, shipping *leader.Coordinator, cfg Config) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	cfg.setDefaults()
 	s := &Server{
-		cfg: cfg, log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]routeRule),
+		cfg: cfg, cluster: cluster, node: node, shipping: shipping,
+		log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]routeRule),
 		capacity: newCapacity(cfg.MaxStreams),
 		auth: authState{
 			recency:    replicaRecency{started: time.Now(), comparing: make(chan struct{}, 1)},
@@ -66,7 +71,7 @@ func New(cfg Config) (*Server, error) {
 	s.stopping, s.stopStreams = context.WithCancel(context.Background())
 	s.otherNodes.transport = newNodeTransport(s.dialNode)
 	s.pages = web.New(pageSource{s})
-	s.judge, s.claimingURLs = judge.New(cfg.Cluster, judgedRelays{s}, s.ClusterTime), make(chan struct{}, 1)
+	s.judge, s.claimingURLs = judge.New(cluster, judgedRelays{s}, s.ClusterTime), make(chan struct{}, 1)
 	s.setUpHuma()
 	s.addAllRoutes()
 	s.inner = http.HandlerFunc(s.serveLocally)
@@ -113,17 +118,10 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	for _, lis := range listeners {
 		serve(withTLSState(s.serveClient), s.withOptionalTLS(lis), maxConns)
 	}
-	if lis := s.cfg.Cluster.HTTP(); lis != nil {
-		serve(s.serveNode, lis, maxConns)
-	}
-	if s.cfg.Workers != nil {
-		serve(withTLSState(s.serveProxiedClient), s.withOptionalTLS(s.cfg.Workers.PassedOn()), maxSparePerWorker)
-	}
+	serve(s.serveNode, s.cluster.HTTP(), maxConns)
+	serve(withTLSState(s.serveProxiedClient), s.withOptionalTLS(s.cluster.PassedOn()), maxSparePerWorker)
 	s.wg.Go(s.recordGrantUses)
 	s.wg.Go(s.recordUsageHistory)
-	if !s.cfg.CallerRunsJudge {
-		s.wg.Go(func() { s.JudgeUpdates(s.stopping) })
-	}
 	var err error
 	select {
 	case <-ctx.Done():

@@ -34,7 +34,7 @@ func requestHead(line, credential string, bodySize int) string {
 // worldOfRoles has a leader, a follower, a node without a replica, and a credential for each kind of caller.
 func worldOfRoles(t *testing.T, opts ...option) *world {
 	t.Helper()
-	w := closedWorld(t, 3, append(opts, func(c *api.Config) {
+	w := closedWorld(t, 3, append(opts, func(c *setup) {
 		c.HasKeys = func() bool { return true }
 		peers := c.Peers
 		c.Peers = func() []api.RaftServer { return slices.Delete(peers(), 2, 3) }
@@ -118,7 +118,7 @@ func TestOthersLeaveAdminsTheirShare(t *testing.T) {
 		"dashboard of a viewer": {requestHead("GET /ui/live?page=/ui/", "viewer", 0), 9, metrics.LimitStreams},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := worldOfRoles(t, func(c *api.Config) { c.MaxStreams = 8 })
+			w := worldOfRoles(t, func(c *setup) { c.MaxStreams = 8 })
 			for _, m := range slices.Backward(w.nodes) {
 				refused := load.limit.Times()
 				for range load.count {

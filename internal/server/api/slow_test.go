@@ -18,7 +18,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // pipes is a listener of in-memory connections: a write waits for its reader, so
@@ -27,6 +26,8 @@ type pipes struct {
 	conns chan net.Conn
 	over  chan struct{}
 }
+
+func newPipes() *pipes { return &pipes{conns: make(chan net.Conn), over: make(chan struct{})} }
 
 func (p *pipes) Accept() (net.Conn, error) {
 	select {
@@ -70,12 +71,8 @@ func inBubble(t *testing.T, test func(t *testing.T, w *world, p *pipes), opts ..
 		w.nodes, w.leader = []*member{m}, m
 		w.must(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "test", Generation: 1}})
 		w.must(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: m.self}})
-		cfg := api.Config{Cluster: alone{m}, Logs: &m.logs, Self: m.self, Peers: w.peers}
-		for _, o := range opts {
-			o(&cfg)
-		}
-		m.server = must(api.New(cfg))(t)
-		p := &pipes{conns: make(chan net.Conn), over: make(chan struct{})}
+		m.server = must(m.newServer(opts...))(t)
+		p := newPipes()
 		ctx, cancel := context.WithCancel(t.Context())
 		over := make(chan error, 1)
 		go func() { over <- m.server.Run(ctx, p) }()

@@ -22,7 +22,7 @@ type snapshotInput struct {
 
 func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answer[apitype.Done], error) {
 	return s.restoreBackup(apitype.Restore{Snapshot: in.RawBody, Replace: in.Replace}, func(state []byte, _ apitype.Saved) error {
-		return s.cfg.Cluster.RestoreSnapshot(Written{By: in.By}.withAuthor(ctx), state)
+		return s.cluster.RestoreSnapshot(Written{By: in.By}.withAuthor(ctx), state)
 	})
 }
 
@@ -58,7 +58,7 @@ func (s *Server) restoreBackup(in apitype.Restore, install func(state []byte, sa
 }
 
 func (s *Server) clusterIDAndTrees() (id string, trees []string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { id, trees = v.ClusterID(), v.TreeNames() })
+	s.cluster.Machine().View(func(v fsm.View) { id, trees = v.ClusterID(), v.TreeNames() })
 	return id, trees
 }
 

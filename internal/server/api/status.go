@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
@@ -44,17 +43,17 @@ type nodeFacts struct {
 // gatherFacts collects the nodeFacts. It calls functions that may read the state, so it must not be
 // called within a View.
 func (s *Server) gatherFacts() nodeFacts {
-	f := nodeFacts{now: s.ClusterTime(), term: s.cfg.Cluster.Term(), peers: make(map[string]RaftServer), upgrade: s.pendingUpgrade()}
-	f.leader, _ = s.cfg.Cluster.Leader()
-	for _, p := range s.cfg.Peers() {
+	f := nodeFacts{now: s.ClusterTime(), term: s.cluster.Term(), peers: make(map[string]RaftServer), upgrade: s.pendingUpgrade()}
+	f.leader, _ = s.cluster.Leader()
+	for _, p := range s.node.Peers() {
 		f.peers[p.ID] = p
 	}
-	f.suspects, f.gossiping = s.cfg.Suspects(), s.listGossipingNodes()
-	f.differed = s.cfg.Differed()
-	if err := s.cfg.NoMajority(); err != nil {
+	f.suspects, f.gossiping = s.node.Suspects(), s.listGossipingNodes()
+	f.differed = s.cluster.Differed()
+	if err := s.cluster.NoMajority(); err != nil {
 		f.halted = err.Error()
 	}
-	m := s.cfg.Cluster.Machine()
+	m := s.cluster.Machine()
 	sum, _ := m.Sum()
 	f.checksum = apitype.Checksum{Index: sum.Index, Agreed: m.Agreed(), Verdict: "none"}
 	if f.checksum.Agreed > 0 {
@@ -63,17 +62,10 @@ func (s *Server) gatherFacts() nodeFacts {
 	return f
 }
 
-// gossiper is a Cluster that takes part in gossip.
-type gossiper interface{ Members() []gossip.Member }
-
-var _ gossiper = (*cluster.Node)(nil)
-
 func (s *Server) listGossipingNodes() map[string]bool {
 	alive := make(map[string]bool)
-	if g, ok := s.cfg.Cluster.(gossiper); ok {
-		for _, m := range g.Members() {
-			alive[m.NodeID] = m.State == gossip.Alive
-		}
+	for _, m := range s.cluster.Members() {
+		alive[m.NodeID] = m.State == gossip.Alive
 	}
 	return alive
 }
@@ -114,7 +106,7 @@ func (s *Server) readStateFor(in Asked, use func(*stateReader)) (index uint64) {
 
 // replicaIndex returns the log index of this node's replica.
 func (s *Server) replicaIndex() (index uint64) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { index = v.Index() })
+	s.cluster.Machine().View(func(v fsm.View) { index = v.Index() })
 	return index
 }
 

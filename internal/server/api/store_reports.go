@@ -18,23 +18,17 @@ import (
 
 // storeReports returns the reports of the stores by node id. It is empty on a node that does not lead.
 func (s *Server) storeReports() map[string]plan.Report {
-	if s.cfg.Shipping == nil {
-		return nil
-	}
-	return s.cfg.Shipping.Reports()
+	return s.shipping.Reports()
 }
 
 // ownStoreProblems returns what this node, as the leader, knows to be wrong in the stores. It returns nil if that is
 // nothing.
 func (s *Server) ownStoreProblems() *view.StoreReport {
-	if s.cfg.Shipping == nil {
-		return nil
-	}
-	reports, shortages := s.cfg.Shipping.Reports(), s.cfg.Shipping.Shortages()
+	reports, shortages := s.shipping.Reports(), s.shipping.Shortages()
 	r := view.StoreReport{Faults: make(map[string]string), NotCreated: make(map[string]string), Unusable: make(map[string]string)}
-	r.WentBack = s.cfg.WentBack()
-	r.EarlierBackups = s.cfg.Shipping.EarlierBackups()
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	r.WentBack = s.cluster.WentBack()
+	r.EarlierBackups = s.shipping.EarlierBackups()
+	s.cluster.Machine().View(func(v fsm.View) {
 		r.Mirrors = s.adviseOnMirrors(v)
 		for _, volume := range v.Volumes() {
 			found := findCopy(reports, volume)
@@ -52,7 +46,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 			r.Orphans = append(r.Orphans, describeOrphans(v, n.ID, reports[n.ID].Orphans)...)
 		}
 		for _, t := range v.Transfers() {
-			why := cmp.Or(s.cfg.Shipping.StoreFailure(t.To), findTransferReport(reports, t).Failed)
+			why := cmp.Or(s.shipping.StoreFailure(t.To), findTransferReport(reports, t).Failed)
 			if why != "" && t.Kind == fsm.TransferCreate {
 				for _, name := range t.Volumes {
 					r.NotCreated[name] = why

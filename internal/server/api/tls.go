@@ -25,19 +25,16 @@ type tlsListener struct {
 	proxy func(net.Conn)
 }
 
-// withOptionalTLS wraps a listener so that clients may choose to use TLS, if this node has a
-// certificate. A worker node proxies TLS clients to the leader.
+// withOptionalTLS wraps a listener so that clients may choose to use TLS. A worker node proxies
+// TLS clients to the leader.
 func (s *Server) withOptionalTLS(lis net.Listener) net.Listener {
-	switch {
-	case s.cfg.Worker:
+	if s.cfg.Worker {
 		return tlsListener{Listener: lis, proxy: s.proxyToLeader}
-	case s.cfg.Certificate == nil:
-		return lis
 	}
 	return tlsListener{Listener: lis, cfg: &tls.Config{
 		NextProtos: []string{"http/1.1"},
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-			if c := s.cfg.Certificate(); c != nil {
+			if c := s.node.Certificate(); c != nil {
 				return c, nil
 			}
 			return nil, errors.New("this node has no certificate yet")

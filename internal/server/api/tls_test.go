@@ -13,8 +13,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/selfware/selfware/internal/server/api"
 )
 
 // certified returns a certificate for 127.0.0.1, and a client that trusts it.
@@ -34,7 +32,7 @@ func certified(t testing.TB) (*tls.Certificate, *http.Client) {
 func TestOnePort(t *testing.T) {
 	cert, client := certified(t)
 	defer client.CloseIdleConnections()
-	m := newWorld(t, 1, func(c *api.Config) { c.Certificate = func() *tls.Certificate { return cert } }).nodes[0]
+	m := newWorld(t, 1, func(c *setup) { c.Certificate = func() *tls.Certificate { return cert } }).nodes[0]
 	for range 2 {
 		for _, scheme := range []string{"http", "https"} {
 			res, err := client.Get(scheme + "://" + m.addr + "/v1/status")
@@ -51,14 +49,12 @@ func TestOnePort(t *testing.T) {
 // TestNoCertificateYet: who encrypts is refused, and all others are served.
 func TestNoCertificateYet(t *testing.T) {
 	_, client := certified(t)
-	for name, cert := range map[string]func() *tls.Certificate{"no function": nil, "no certificate": func() *tls.Certificate { return nil }} {
-		m := newWorld(t, 1, func(c *api.Config) { c.Certificate = cert }).nodes[0]
-		if res, err := client.Get("https://" + m.addr + "/v1/status"); err == nil {
-			t.Errorf("%s: %s", name, res.Status)
-		}
-		if res := get(t, "GET", "http://"+m.addr+"/v1/status", ""); res.StatusCode != 200 {
-			t.Errorf("%s: in clear %s", name, res.Status)
-		}
+	m := newWorld(t, 1).nodes[0]
+	if res, err := client.Get("https://" + m.addr + "/v1/status"); err == nil {
+		t.Errorf("encrypted: %s", res.Status)
+	}
+	if res := get(t, "GET", "http://"+m.addr+"/v1/status", ""); res.StatusCode != 200 {
+		t.Errorf("in clear: %s", res.Status)
 	}
 }
 
@@ -77,14 +73,14 @@ func TestHalfAHandshake(t *testing.T) {
 			if took := time.Since(began); took != 5*time.Second {
 				t.Errorf("left after %v when it had said %q", took, said)
 			}
-		}, func(c *api.Config) { c.Certificate = func() *tls.Certificate { return cert } })
+		}, func(c *setup) { c.Certificate = func() *tls.Certificate { return cert } })
 	}
 }
 
 // TestInventedNames in the hellos of clients get the same certificate, and leave nothing behind.
 func TestInventedNames(t *testing.T) {
 	cert, _ := certified(t)
-	m := newWorld(t, 1, func(c *api.Config) { c.Certificate = func() *tls.Certificate { return cert } }).nodes[0]
+	m := newWorld(t, 1, func(c *setup) { c.Certificate = func() *tls.Certificate { return cert } }).nodes[0]
 	const names, size = 400, 10_000
 	heap := func() int {
 		var stats runtime.MemStats

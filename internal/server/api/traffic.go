@@ -182,7 +182,6 @@ func (in *requestsInput) nodesToQuery(p *stateReader) ([]fsm.Node, error) {
 }
 
 // JudgeUpdates passes or rolls back updates by the answers of their sites whenever this node leads, until ctx ends.
-// Call it only with Config.CallerRunsJudge.
 func (s *Server) JudgeUpdates(ctx context.Context) { s.judge.Run(ctx) }
 
 // judgedRelays implements judge.Relays.

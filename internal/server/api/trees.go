@@ -85,7 +85,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 
 // checkPlacement refuses a tree file that pins a child to nodes on which it would not start.
 func (s *Server) checkPlacement(check func(fsm.View, *tree.Spec) error, next *tree.Spec) (err error) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = check(v, next) })
+	s.cluster.Machine().View(func(v fsm.View) { err = check(v, next) })
 	return err
 }
 
@@ -202,7 +202,7 @@ func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec)
 // applyNotes describes the effects of the "after" list, the ports and the volumes in a file that has not been
 // applied yet. others are the trees that are applied with it, or nil if it is applied alone.
 func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, others map[string]*tree.Spec) (notes []applynote.Note) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		notes = slices.Concat(
 			applynote.WithCode(applynote.After, missingAfterNotes(v, next.After, others)...),
 			applynote.WithCode(applynote.Ports, s.portNotes(v, next, others)...),
@@ -221,7 +221,7 @@ func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, others map[str
 // labelMismatchNotes names the children of a tree that still have to move because their node no longer
 // has the labels that they need.
 func (s *Server) labelMismatchNotes(ctx context.Context, name string) (notes []string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		names := namesFor(v, requestInfoOf(ctx).rights.Tree)
 		for _, u := range decide.ListUnfit(v) {
 			if tree.TreeName(u.Path) != name {

@@ -13,8 +13,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// Levels describes the cluster's next level and can raise the level; *cluster.Node implements
-// it.
+// Levels is the part of Cluster that describes the next level and can raise the level.
 type Levels interface {
 	// Upgrade returns false on a node that does not lead.
 	Upgrade() (cluster.Upgrade, bool)
@@ -54,10 +53,7 @@ func whyNodeBlocksUpgrade(u *apitype.Upgrade, node string) string {
 
 // pendingUpgrade returns the next level. It returns nil if there is none, or if this node does not lead.
 func (s *Server) pendingUpgrade() *apitype.Upgrade {
-	if s.cfg.Levels == nil {
-		return nil
-	}
-	u, leads := s.cfg.Levels.Upgrade()
+	u, leads := s.cluster.Upgrade()
 	if !leads {
 		return nil
 	}
@@ -70,10 +66,7 @@ func (s *Server) addUpgradeRoutes() {
 }
 
 func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
-	if s.cfg.Levels == nil {
-		return nil, notFound("this node has no cluster to upgrade")
-	}
-	level, err := s.cfg.Levels.FinishUpgrade(in.withAuthor(ctx), in.Key)
+	level, err := s.cluster.FinishUpgrade(in.withAuthor(ctx), in.Key)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -26,7 +25,7 @@ func (l *levels) FinishUpgrade(context.Context, string) (int, error) { return l.
 // TestWhoKeepsTheLevelDown is shown in the status of the cluster and of the node.
 func TestWhoKeepsTheLevelDown(t *testing.T) {
 	l := &levels{now: cluster.Upgrade{Next: 1, Blocked: []cluster.Blocker{{ID: "NODE2ID", Name: "n2", Why: "runs an older version (v0)"}}}}
-	cl := newWorld(t, 2, func(c *api.Config) { c.Levels = l }).nodes[0].client(t)
+	cl := newWorld(t, 2, func(c *setup) { c.Levels = l }).nodes[0].client(t)
 	st, err := cl.Status(t.Context())
 	if err != nil {
 		t.Fatal(err)

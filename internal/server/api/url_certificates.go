@@ -22,11 +22,10 @@ import (
 // and secret alone, so that an expired certificate blocks no deploy.
 func (s *Server) checkCertificatesOf(file *tree.Spec) error {
 	hosts, secrets := hostsBySecret(file.Routes()), make(map[string]fsm.Sealed)
-	opener, canOpen := s.cfg.Cluster.(valueOpener)
-	if len(hosts) == 0 || !canOpen {
+	if len(hosts) == 0 {
 		return nil
 	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		var current map[string][]string
 		if t := v.Tree(file.Name); t != nil {
 			current = hostsBySecret(t.Routes())
@@ -38,7 +37,7 @@ func (s *Server) checkCertificatesOf(file *tree.Spec) error {
 		}
 	})
 	for _, name := range sortedKeys(secrets) {
-		pair, err := opener.OpenValue(secrets[name])
+		pair, err := s.cluster.OpenValue(secrets[name])
 		if err == nil {
 			err = issuer.CheckFile(pair, hosts[name], s.openServedPairs(hosts[name]), time.Now())
 		}
@@ -53,12 +52,12 @@ func (s *Server) checkCertificatesOf(file *tree.Spec) error {
 func (s *Server) checkNewCertificates(ctx context.Context, values map[string][]byte) error {
 	scope := requestInfoOf(ctx).rights.Tree
 	if scope != "" { // a new leader may not have applied all earlier changes yet
-		if err := s.cfg.Cluster.Verify(ctx); err != nil {
+		if err := s.cluster.Verify(ctx); err != nil {
 			return err
 		}
 	}
 	var all []site.Route
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { all = routesWithRollbacks(v) })
+	s.cluster.Machine().View(func(v fsm.View) { all = routesWithRollbacks(v) })
 	hosts := hostsBySecret(all)
 	for _, name := range sortedKeys(values) {
 		if len(hosts[name]) == 0 {
@@ -79,12 +78,8 @@ func (s *Server) checkNewCertificates(ctx context.Context, values map[string][]b
 
 // openServedPairs decrypts the certificates with which the hosts are served now. An element is nil if a host has none.
 func (s *Server) openServedPairs(hosts []string) (pairs []site.KeyPair) {
-	opener, canOpen := s.cfg.Cluster.(valueOpener)
-	if !canOpen {
-		return nil
-	}
 	served := make(map[string]fsm.Sealed)
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		stored, names := v.Sites(), site.CertificateNames(v.Routes())
 		for _, host := range hosts {
 			sealed, isSecret := v.Secret(names[host])
@@ -95,7 +90,7 @@ func (s *Server) openServedPairs(hosts []string) (pairs []site.KeyPair) {
 		}
 	})
 	for _, sealed := range served {
-		pair, _ := opener.OpenValue(sealed) // what cannot be decrypted is not served
+		pair, _ := s.cluster.OpenValue(sealed) // what cannot be decrypted is not served
 		pairs = append(pairs, pair)
 	}
 	return pairs
@@ -144,7 +139,7 @@ func (s *Server) checkDeletionKeepsCertificates(ctx context.Context, cmd fsm.Com
 	if rights.Tree == "" || !deletes(cmd) && !slices.ContainsFunc(cmd.Batch, deletes) {
 		return nil
 	}
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return err
 	}
 	return s.checkURLRights(rights, &tree.Spec{Name: rights.Tree})

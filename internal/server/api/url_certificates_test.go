@@ -8,13 +8,12 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/spec"
 )
 
 func TestTokenCannotChangeCertificateOfSharedHost(t *testing.T) {
 	for _, host := range []string{"shop.test", "*.shop.test"} {
-		w := closedWorld(t, 1, func(c *api.Config) {
+		w := closedWorld(t, 1, func(c *setup) {
 			c.SetSecrets = func(context.Context, fsm.Command, map[string][]byte) (fsm.Result, error) { return fsm.Result{}, nil }
 		})
 		ask := w.grantShop(access.Admin)
@@ -31,7 +30,7 @@ func TestTokenCannotChangeCertificateOfSharedHost(t *testing.T) {
 			}
 		}
 		for _, name := range []string{"shop/tls", "shop/next"} {
-			w.must(fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: name, Data: []byte("pair")}})
+			w.must(fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: name, Key: 1, Data: []byte("pair")}})
 		}
 		apply(shop(", certificate: shop/tls"))
 		expect(200, "PUT", "/v1/trees/shop", shop(""))

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/status/grantterms"
@@ -22,18 +21,11 @@ const (
 	maxScopedRoutes = site.MaxRoutes / 10
 )
 
-// valueOpener is a Cluster that can decrypt secrets.
-type valueOpener interface {
-	OpenValue(fsm.Sealed) ([]byte, error)
-}
-
-var _ valueOpener = (*cluster.Node)(nil)
-
 // checkURLRights refuses a file that adds a URL which the caller, who has rights for one tree, may not use. The tree may keep
 // the URLs that it has, because an administrator has allowed them. It also refuses to change the certificate of a shared host.
 func (s *Server) checkURLRights(rights access.Rights, file *tree.Spec) (err error) {
 	wanted := file.Routes()
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		var grant access.Grant
 		if i := slices.IndexFunc(v.Access().Grants, func(g access.Grant) bool { return g.Name == rights.Name }); i >= 0 {
 			grant = v.Access().Grants[i]
@@ -103,7 +95,7 @@ func (s *Server) prepareSitesForSecrets(ctx context.Context, cmd *fsm.Command, v
 		return err
 	}
 	updated := make(map[string]tree.Spec)
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		for name := range values {
 			if t := v.Tree(tree.TreeName(name)); t != nil && len(t.Routes()) > 0 && len(t.SecretUsers(name)) > 0 {
 				updated[t.Name()] = t.Spec()
@@ -127,7 +119,7 @@ func (s *Server) prepareSitesForSpecs(ctx context.Context, cmd *fsm.Command) err
 		if err := s.checkCertificatesOf(file); err != nil {
 			return err
 		}
-		s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		s.cluster.Machine().View(func(v fsm.View) {
 			if t := v.Tree(file.Name); t != nil && len(t.Routes()) > 0 && fsm.Tag(t.Spec()) != fsm.Tag(*file) {
 				updated[file.Name] = *file
 			}

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
 )
@@ -22,13 +21,6 @@ type urlSettingsInput struct {
 	Written
 	Body site.SettingsRequest
 }
-
-// valueSealer is a Cluster that can encrypt values.
-type valueSealer interface {
-	SealValue(name string, value []byte) (fsm.Sealed, error)
-}
-
-var _ valueSealer = (*cluster.Node)(nil)
 
 func (s *Server) setURLSettings(ctx context.Context, in *urlSettingsInput) (*answer[apitype.Done], error) {
 	if err := in.Body.Validate(); err != nil {
@@ -60,18 +52,14 @@ func (s *Server) sealEABKey(text string) (fsm.Sealed, error) {
 	if err != nil || len(key) == 0 {
 		return fsm.Sealed{}, badRequest("cannot use the key for external account binding: it is not base64url; give only the HMAC key, as the CA shows it")
 	}
-	sealer, canSeal := s.cfg.Cluster.(valueSealer)
-	if !canSeal {
-		return fsm.Sealed{}, badRequest("this node cannot encrypt secrets")
-	}
-	return sealer.SealValue("external account binding", key)
+	return s.cluster.SealValue("external account binding", key)
 }
 
 // replacementNote says how many certificates the next settings replace. It returns "" if they do not change the CA.
 func (s *Server) replacementNote(next *site.Settings) string {
 	var stored fsm.Sites
 	var names map[string]string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { stored, names = v.Sites(), site.CertificateNames(v.Routes()) })
+	s.cluster.Machine().View(func(v fsm.View) { stored, names = v.Sites(), site.CertificateNames(v.Routes()) })
 	if next.ACME == stored.Settings.ACME && next.ACMEInternal == stored.Settings.ACMEInternal {
 		return ""
 	}

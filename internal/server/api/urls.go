@@ -69,12 +69,12 @@ func describeURL(st *sitestatus.Status) apitype.URL {
 }
 
 func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[apitype.Done], error) {
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
 	host, _ := site.HostOfRequest(in.Host)
 	var name string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { name = site.CertificateNames(v.Routes())[host] })
+	s.cluster.Machine().View(func(v fsm.View) { name = site.CertificateNames(v.Routes())[host] })
 	switch {
 	case name == "":
 		return nil, notFound("no url with HTTPS has the host %q; `selfware-node urls` lists them", in.Host)

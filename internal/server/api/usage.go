@@ -102,21 +102,10 @@ func filterChildren(all []usage.ChildUsage, keep func(*usage.ChildUsage) bool) (
 
 // ownUsage returns the usage of this node, with all children or only those that are Notable.
 func (s *Server) ownUsage(all bool) apitype.NodeUsage {
-	if s.cfg.Usage == nil {
-		return apitype.NodeUsage{Error: "it measures nothing"}
-	}
 	traffic := s.ownTraffic()
-	u := apitype.NodeUsage{Sample: *s.cfg.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
-	if s.cfg.Disks != nil {
-		u.Disks = s.cfg.Disks()
-	}
-	if s.cfg.Network != nil {
-		u.Network = s.cfg.Network()
-	}
-	u.Notices = slices.Concat(u.Notices, s.heartbeatNotices(), s.receiverNotices(), childreport.MemoryNotices(u.Sample))
-	if s.cfg.Notices != nil {
-		u.Notices = append(s.cfg.Notices(), u.Notices...)
-	}
+	u := apitype.NodeUsage{Sample: *s.node.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
+	u.Disks, u.Network = s.node.Disks(), s.node.Network()
+	u.Notices = slices.Concat(s.node.Notices(), u.Notices, s.heartbeatNotices(), s.receiverNotices(), childreport.MemoryNotices(u.Sample))
 	if !all {
 		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)
 	}
@@ -163,9 +152,7 @@ func (s *Server) Usage(ctx context.Context, all bool, wait time.Duration) []apit
 }
 
 func (s *Server) measuredNodes() (nodes []fsm.Node) {
-	if s.cfg.Usage != nil {
-		s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
-	}
+	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
 	return nodes
 }
 

@@ -30,12 +30,12 @@ func (s *Server) addUsageHistoryRoute() {
 
 // recordUsageHistory samples the usage of this node until the server stops.
 func (s *Server) recordUsageHistory() {
-	for s.cfg.Usage != nil {
+	for {
 		wait.Sleep(s.stopping, usagehistory.Interval)
 		if s.stopping.Err() != nil {
 			return
 		}
-		s.usageHistory.Record(s.cfg.Usage())
+		s.usageHistory.Record(s.node.Usage())
 	}
 }
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
@@ -45,20 +44,9 @@ func (s *Server) addVolumeDataRoutes(muxPath string) {
 	addRoute(s, bulk, access.Admin, fill, s.importVolume)
 }
 
-// checkVolumesWork returns an error unless this node can import and export volumes.
-func (s *Server) checkVolumesWork() error {
-	if s.cfg.Shipping == nil {
-		return newProblem(http.StatusConflict, apitype.CodeRefused, "the leader has no store, so it cannot import or export volumes")
-	}
-	return nil
-}
-
 func (s *Server) exportVolume(ctx context.Context, in *exportInput) (*huma.StreamResponse, error) {
-	if err := s.checkVolumesWork(); err != nil {
-		return nil, err
-	}
 	return s.bulkAnswer(tarType, func(w io.Writer) error {
-		if err := s.cfg.Shipping.Export(ctx, in.Name, w); err != nil {
+		if err := s.shipping.Export(ctx, in.Name, w); err != nil {
 			return s.toProblemWithDefault(err, apitype.CodeRefused)
 		}
 		return nil
@@ -66,9 +54,6 @@ func (s *Server) exportVolume(ctx context.Context, in *exportInput) (*huma.Strea
 }
 
 func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[apitype.Done], error) {
-	if err := s.checkVolumesWork(); err != nil {
-		return nil, err
-	}
 	release, err := s.reserveImport(ctx, in.Name)
 	if err != nil {
 		return nil, err
@@ -79,7 +64,7 @@ func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[api
 		return nil, err
 	}
 	by := Written{By: in.By}.recordedAuthor(ctx)
-	err = s.cfg.Shipping.Import(ctx, in.Name, node, in.Replace, by, bulkBodyOf(ctx))
+	err = s.shipping.Import(ctx, in.Name, node, in.Replace, by, bulkBodyOf(ctx))
 	if errors.Is(err, store.ErrBadInput) {
 		return nil, badRequest("%v", err)
 	}
@@ -104,11 +89,11 @@ func (s *Server) chooseImportNode(ctx context.Context, in *importInput) (node st
 	if in.Node != "" {
 		return in.Node, nil
 	}
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+	if err := s.cluster.Verify(ctx); err != nil {
 		return "", err
 	}
 	var why string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { node, why = decide.NodeForImport(v, in.Name) })
+	s.cluster.Machine().View(func(v fsm.View) { node, why = decide.NodeForImport(v, in.Name) })
 	if node == "" {
 		return "", fmt.Errorf("%w: cannot choose a node for %s: %s; name one with --node", tree.ErrRefused, in.Name, why)
 	}
@@ -121,22 +106,11 @@ type leaveInput struct {
 	Body *apitype.Leave
 }
 
-// volumeLoser is a Cluster whose nodes can leave without their volumes.
-type volumeLoser interface {
-	LeaveAndLose(ctx context.Context, node, request string, lose []string) error
-}
-
-var _ volumeLoser = (*cluster.Node)(nil)
-
 func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*answer[apitype.Done], error) {
-	c, ok := s.cfg.Cluster.(volumeLoser)
-	if !ok {
-		return nil, badRequest("this node cannot give up volumes; remove them first")
-	}
 	note := s.volumeNote(func(v fsm.View) string {
 		return textutil.JoinClauses(describeLoss(v, in.Node, in.Body.Lose), s.describeImagesOn(v, in.Node))
 	})
-	if err := c.LeaveAndLose(in.withAuthor(ctx), in.Node, in.Key, in.Body.Lose); err != nil {
+	if err := s.cluster.LeaveAndLose(in.withAuthor(ctx), in.Node, in.Key, in.Body.Lose); err != nil {
 		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), note)), nil

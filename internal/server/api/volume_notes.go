@@ -58,7 +58,7 @@ func describeKeptData(names []string) string {
 
 // volumeNote calls describe with the current state.
 func (s *Server) volumeNote(describe func(fsm.View) string) (note string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { note = describe(v) })
+	s.cluster.Machine().View(func(v fsm.View) { note = describe(v) })
 	return note
 }
 
@@ -145,7 +145,7 @@ type volumeMove struct {
 // predictVolumeMove must be called before the move.
 func (s *Server) predictVolumeMove(ask apitype.Ask) (m volumeMove) {
 	to := s.nodeID(ask.To)
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		seen := make(map[*fsm.VolumeGroup]bool)
 		for _, user := range sortedKeys(v.VolumesByPath()) {
 			c, found := v.Tree(tree.TreeName(user)).Find(user)
@@ -364,7 +364,7 @@ func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
 // describeForeignVolumes returns lines about the volumes whose nodes are not in this cluster.
 func (s *Server) describeForeignVolumes() []string {
 	var names []string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		for _, volume := range v.Volumes() {
 			if v.Roster().Node(volume.Home) == nil {
 				names = append(names, volume.Name)

@@ -24,15 +24,11 @@ func (s *Server) addVolumeOwnerRoute() {
 }
 
 func (s *Server) getVolumeOwner(ctx context.Context, in *volumeOwnerInput) (*answer[fileapi.VolumeOwner], error) {
-	c, err := s.fileCoordinator()
-	if err != nil {
-		return nil, err
-	}
 	_, index, err := s.readTreeSpec(ctx, Asked{}, in.Name)
 	if err != nil {
 		return nil, err
 	}
-	owner, err := c.ReadVolumeOwner(ctx, in.Name+"/"+in.Volume, in.Subfolder)
+	owner, err := s.shipping.ReadVolumeOwner(ctx, in.Name+"/"+in.Volume, in.Subfolder)
 	if err != nil {
 		return nil, err
 	}

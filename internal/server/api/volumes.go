@@ -177,12 +177,7 @@ func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (done *answe
 		done, err = s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string { return "Removed the volume " + in.Name })
 		return err
 	}
-	var kept []fsm.Volume
-	if s.cfg.Shipping == nil {
-		err = submit()
-	} else {
-		kept, err = s.cfg.Shipping.ReleaseDuring(ctx, cmd.Volume.Volumes, submit)
-	}
+	kept, err := s.shipping.ReleaseDuring(ctx, cmd.Volume.Volumes, submit)
 	if err != nil {
 		return nil, err
 	}
@@ -217,7 +212,7 @@ func (s *Server) removalNote(name string) string {
 func (s *Server) acceptVolume(ctx context.Context, in *acceptInput) (*answer[apitype.Done], error) {
 	var err error
 	reports := s.storeReports()
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		// A repeated request finds its own earlier result. The state machine refuses an unknown volume.
 		if volume, exists := v.Volume(in.Name); exists && !volume.AcceptsOlder && !findCopy(reports, volume).Older {
 			const format = "%w: %s has not reported an older copy of %s, so there is nothing to accept; see selfware-node volumes"

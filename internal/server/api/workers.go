@@ -16,7 +16,7 @@ import (
 	"github.com/selfware/selfware/internal/model/link"
 )
 
-// Workers is what the API does for worker nodes; *cluster.Node implements it.
+// Workers is the part of Cluster for worker nodes.
 type Workers interface {
 	// Enroll adds a worker node, if token is the hash of a valid token.
 	Enroll(ctx context.Context, token []byte, name string, public []byte) (*link.Keys, error)
@@ -67,7 +67,7 @@ func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*
 		return nil, err
 	}
 	var ca [][]byte
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { token.Cluster, ca = v.ClusterID(), v.Keys().CA })
+	s.cluster.Machine().View(func(v fsm.View) { token.Cluster, ca = v.ClusterID(), v.Keys().CA })
 	if len(ca) == 0 {
 		return nil, notFound("this node has no keys")
 	}
@@ -77,13 +77,10 @@ func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*
 
 func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer[apitype.Enrolled], error) {
 	caller := callerOf(ctx)
-	switch {
-	case s.cfg.Workers == nil:
-		return nil, notFound("this node has no keys")
-	case caller.Clear:
+	if caller.Clear {
 		return nil, forbidden("a token must not be sent without encryption: use https://")
 	}
-	part, err := s.cfg.Workers.Enroll(ctx, access.Hash(string(in.Body.Secret)), in.Body.Name, in.Body.Public)
+	part, err := s.cluster.Enroll(ctx, access.Hash(string(in.Body.Secret)), in.Body.Name, in.Body.Public)
 	if errors.Is(err, access.ErrUnknown) {
 		if p := s.countWrongCredential(caller, access.Rights{}, err); p != nil {
 			return nil, p
@@ -93,14 +90,14 @@ func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer
 	if err != nil {
 		return nil, err
 	}
-	return &answer[apitype.Enrolled]{s.replicaIndex(), apitype.Enrolled{Cluster: s.cfg.Workers.ClusterID(), Profile: profileOrDefault(s.cfg.Self.Profile), Keys: *part}}, nil
+	return &answer[apitype.Enrolled]{s.replicaIndex(), apitype.Enrolled{Cluster: s.cluster.ClusterID(), Profile: profileOrDefault(s.cfg.Self.Profile), Keys: *part}}, nil
 }
 
 // proxyToLeader copies bytes between a TLS client and the leader, until one of them closes. A worker
 // node has no certificate for the API, so it never sees a credential.
 func (s *Server) proxyToLeader(client net.Conn) {
-	id, addr := s.cfg.Cluster.Leader()
-	leader, err := s.cfg.Cluster.DialHTTP(s.stopping, id, addr)
+	id, addr := s.cluster.Leader()
+	leader, err := s.cluster.DialHTTP(s.stopping, id, addr)
 	if err != nil {
 		s.log.Debug("cannot pass a client on to the leader", "why", err)
 		return

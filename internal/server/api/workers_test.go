@@ -15,7 +15,6 @@ import (
 
 func TestLimitsOfWorkerTokens(t *testing.T) {
 	w := closedWorld(t, 1)
-	w.must(fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{Next: &fsm.Keys{Version: 1, State: 1, CA: [][]byte{{1}}}}})
 	for _, tt := range []struct {
 		labels, size int
 		key          string
@@ -49,7 +48,7 @@ func (a authors) SetRecovery(_ context.Context, _ []byte, _ bool, by string) err
 // TestNobodyChangesKeysUnderAnotherName, nor secrets.
 func TestNobodyChangesKeysUnderAnotherName(t *testing.T) {
 	a := authors{by: make(chan string, 1)}
-	w := closedWorld(t, 1, func(c *api.Config) {
+	w := closedWorld(t, 1, func(c *setup) {
 		c.Keys = a
 		c.SetSecret = func(_ context.Context, cmd fsm.Command, _ string, _ []byte) (fsm.Result, error) {
 			a.by <- cmd.By

@@ -262,7 +262,7 @@ func (s *Server) describeGroupResult(r fsm.Result, what string) string {
 
 // siblingsRestartedWith lists the siblings that would restart with a child if it crashed.
 func (s *Server) siblingsRestartedWith(path string) (paths []string) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if t := v.Tree(tree.TreeName(path)); t != nil {
 			paths = t.Siblings(path)
 		}
@@ -278,7 +278,7 @@ type nodeInput struct {
 // nodeID returns the id of a node that is given by name or id. An unknown node is returned unchanged, so
 // that the state machine refuses it.
 func (s *Server) nodeID(nameOrID string) string {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+	s.cluster.Machine().View(func(v fsm.View) {
 		if n, err := v.Node(nameOrID); err == nil {
 			nameOrID = n.ID
 		}
@@ -308,7 +308,7 @@ func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[apityp
 		return s.removeNodeWithVolumes(ctx, in)
 	}
 	images := s.volumeNote(func(v fsm.View) string { return s.describeImagesOn(v, in.Node) })
-	if err := s.cfg.Cluster.Leave(in.withAuthor(ctx), in.Node, in.Key); err != nil {
+	if err := s.cluster.Leave(in.withAuthor(ctx), in.Node, in.Key); err != nil {
 		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), images)), nil
@@ -339,14 +339,14 @@ func (s *Server) transferLeadership(ctx context.Context, in *transferInput) (*an
 		to = in.Body.To
 	}
 	s.recordAction(ctx, Written{By: in.By}, audit.Transfer, message.Clip(to, tree.MaxWhy)) // afterwards this node cannot write to the log
-	if err := s.cfg.Cluster.Transfer(ctx, to); err != nil {
+	if err := s.cluster.Transfer(ctx, to); err != nil {
 		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	return s.doneAnswer("leadership goes to " + cmp.Or(to, "the most advanced voter")), nil
 }
 
 func (s *Server) saveSnapshot(ctx context.Context, _ *struct{}) (*rawAnswer, error) {
-	state, err := s.cfg.Cluster.SaveSnapshot(ctx)
+	state, err := s.cluster.SaveSnapshot(ctx)
 	if err != nil {
 		return nil, err
 	}

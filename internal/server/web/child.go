@@ -11,7 +11,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/eventcode"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/supervisor/core"
@@ -64,11 +63,7 @@ func waitsForEarlierChildren(c core.Outline) bool {
 
 // addWhyStarting adds a line about the hook or the health check for which a worker waits, if its node answers.
 func (f *frame) addWhyStarting(ctx context.Context, h *head, path string) {
-	source, running := f.source.(pagesource.Running)
-	if !running {
-		return
-	}
-	why, _ := f.whyStarting.get(ctx, time.Second, func(ctx context.Context) (string, error) { return source.WhyStarting(ctx, path) })
+	why, _ := f.whyStarting.get(ctx, time.Second, func(ctx context.Context) (string, error) { return f.source.WhyStarting(ctx, path) })
 	if why != "" {
 		h.Lines = append(h.Lines, withFullStop("Its start waits: "+why))
 	}

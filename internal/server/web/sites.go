@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/sitestatus"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/view"
@@ -74,11 +73,7 @@ func (p *page) addSitesBlock(t *core.Tree, path string, limit int) {
 
 // fetchTraffic returns the traffic by site.URL.Key, or nil if it is not known.
 func (f *frame) fetchTraffic(ctx context.Context, treeName string, history bool) map[string]*site.Traffic {
-	source, running := f.source.(pagesource.Running)
-	if !running {
-		return nil
-	}
-	urls, _ := f.traffic.get(ctx, trafficAge, func(ctx context.Context) ([]site.Traffic, error) { return source.Traffic(ctx, treeName, history) })
+	urls, _ := f.traffic.get(ctx, trafficAge, func(ctx context.Context) ([]site.Traffic, error) { return f.source.Traffic(ctx, treeName, history) })
 	return sitestatus.SumTraffic(urls) // after an error the page shows no figures
 }
 

@@ -7,7 +7,9 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/status/usagehistory"
 	"github.com/selfware/selfware/view"
 )
 
@@ -22,6 +24,15 @@ type Source interface {
 	DryRun(ctx context.Context, rights access.Rights, a view.Action) (view.Preview, error)
 	// Do carries out an action, and says what was done.
 	Do(ctx context.Context, o Order) (string, error)
+
+	// UsageHistory returns the last hour of a worker or, if path is empty, of a node.
+	UsageHistory(ctx context.Context, path, node string) ([]usagehistory.NodeHistory, error)
+	// Traffic returns the requests for the URLs of a tree, or of all trees if treeName is empty.
+	Traffic(ctx context.Context, treeName string, history bool) ([]site.Traffic, error)
+	// WhyStarting returns what the node of a worker says about its hooks and health checks.
+	WhyStarting(ctx context.Context, path string) (string, error)
+	// EachVolume visits what the nodes report about each volume: its size, and why it is faulty.
+	EachVolume(ctx context.Context, visit func(name string, bytes int64, fault string)) error
 }
 
 // Moment is a state at a cluster time.
@@ -83,6 +94,25 @@ func (o Offline) Overview(_ context.Context, rights access.Rights) (list view.Ov
 
 // Usage implements Source.
 func (Offline) Usage(context.Context, bool) map[string]usage.Sample { return nil }
+
+// errNotMeasured is the error of a Source that has no history of usage at all.
+var errNotMeasured = errors.New("only running nodes measure the use of processor and memory")
+
+// UsageHistory implements Source.
+func (Offline) UsageHistory(context.Context, string, string) ([]usagehistory.NodeHistory, error) {
+	return nil, errNotMeasured
+}
+
+// Traffic implements Source. Without nodes there are no requests.
+func (Offline) Traffic(context.Context, string, bool) ([]site.Traffic, error) { return nil, nil }
+
+// WhyStarting implements Source. Without nodes no reason is known.
+func (Offline) WhyStarting(context.Context, string) (string, error) { return "", nil }
+
+// EachVolume implements Source. Without nodes there are no reports to visit.
+func (Offline) EachVolume(context.Context, func(name string, bytes int64, fault string)) error {
+	return nil
+}
 
 // Log implements Source.
 func (Offline) Log(context.Context, LogQuery) ([]LogLine, error) {

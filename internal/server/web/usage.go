@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -12,7 +13,6 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/usagehistory"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -130,15 +130,14 @@ func (p *page) addUsageCharts(s chartSubject) {
 	charts, now := new(usageCharts), p.list.Now
 	p.addBlock("usage", charts)
 	p.afterView = append(p.afterView, func(ctx context.Context, f *frame) {
-		source, running := f.source.(pagesource.Running)
-		if !running {
+		history, err := f.usage.get(ctx, usageHistoryAge, func(ctx context.Context) (usageHistory, error) {
+			nodes, err := f.source.UsageHistory(ctx, s.path, s.node)
+			return mergeHistories(nodes, now), err
+		})
+		if errors.Is(err, errNotMeasured) {
 			charts.Notes = []string{"Only running nodes measure the use of processor and memory."}
 			return
 		}
-		history, err := f.usage.get(ctx, usageHistoryAge, func(ctx context.Context) (usageHistory, error) {
-			nodes, err := source.UsageHistory(ctx, s.path, s.node)
-			return mergeHistories(nodes, now), err
-		})
 		*charts = s.drawCharts(history, now)
 		if err != nil {
 			charts.Notes = []string{withFullStop("Cannot read the history: " + err.Error())}

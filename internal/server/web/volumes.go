@@ -11,7 +11,6 @@ import (
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
-	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/status/mirror/status"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -51,13 +50,9 @@ type volumeReport struct {
 
 // addVolumeReports adds sizes and faults to the rows. If the leader does not answer, the sizes stay unknown.
 func (f *frame) addVolumeReports(ctx context.Context, rows []volumeRow) {
-	source, running := f.source.(pagesource.Running)
-	if !running {
-		return
-	}
 	reports, _ := f.volumes.get(ctx, volumeReportAge, func(ctx context.Context) (map[string]volumeReport, error) {
 		all := make(map[string]volumeReport)
-		return all, source.EachVolume(ctx, func(name string, bytes int64, fault string) { all[name] = volumeReport{bytes, fault} })
+		return all, f.source.EachVolume(ctx, func(name string, bytes int64, fault string) { all[name] = volumeReport{bytes, fault} })
 	})
 	for i, row := range rows {
 		report := reports[row.Name]

@@ -11,10 +11,18 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/leader"
+	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/spec"
 	core "github.com/selfware/selfware/tree"
 )
@@ -45,7 +53,7 @@ func (l *lab) rowScrape(ctx context.Context) error {
 func timeScrapes(ctx context.Context, crashes int) (floor, ours []float64, size int, err error) {
 	r := &staticReplica{m: fsm.NewAt(fsm.MaxLevel), self: link.Node{ID: "N1", Name: "n1", Boot: "b", BootSeq: 1}}
 	r.populateState(crashes)
-	s, err := api.New(api.Config{Cluster: r, Logs: r, Self: r.self, Peers: func() []api.RaftServer { return []api.RaftServer{{ID: r.self.ID, Voter: true}} }})
+	s, err := api.New(r, idleNode{id: r.self.ID}, leader.New(leader.Config{}), api.Config{Self: r.self})
 	if err = errors.Join(err, r.err); err != nil {
 		return nil, nil, 0, err
 	}
@@ -88,10 +96,24 @@ func scrapeOnce(ctx context.Context, url string, samples *[]float64) ([]byte, er
 	return page, err
 }
 
-// staticReplica is a fake leader that only answers from its state machine.
+// idleNode is a node without processes. It has only the methods that a scrape calls.
+type idleNode struct {
+	api.LocalNode
+	id string
+}
+
+func (n idleNode) Peers() []api.RaftServer   { return []api.RaftServer{{ID: n.id, Voter: true}} }
+func (idleNode) Suspects() map[string]string { return nil }
+func (idleNode) HasKeys() bool               { return false }
+func (idleNode) Live() []runner.Process      { return nil }
+func (idleNode) Usage() *usage.Sample        { return new(usage.Sample) }
+func (idleNode) Disks() diskreport.NodeDisks { return diskreport.NodeDisks{} }
+func (idleNode) Network() netmap.Faults      { return netmap.Faults{} }
+func (idleNode) Notices() []notice.Notice    { return nil }
+
+// staticReplica is a fake leader that only answers from its state machine. It has only the methods that a scrape calls.
 type staticReplica struct {
 	api.Cluster
-	api.LogReader
 	m     *fsm.Machine
 	self  link.Node
 	index uint64
@@ -102,6 +124,15 @@ func (r *staticReplica) Machine() *fsm.Machine     { return r.m }
 func (r *staticReplica) Leader() (id, addr string) { return r.self.ID, "" }
 func (r *staticReplica) Leads() bool               { return true }
 func (r *staticReplica) Term() uint64              { return 1 }
+
+func (*staticReplica) Now() time.Duration                  { return 0 }
+func (*staticReplica) Ages() (entry, leader time.Duration) { return 0, 0 }
+func (*staticReplica) Members() []gossip.Member            { return nil }
+func (*staticReplica) Unheard() []string                   { return nil }
+func (*staticReplica) WentBack() []string                  { return nil }
+func (*staticReplica) Differed() map[string]string         { return nil }
+func (*staticReplica) NoMajority() error                   { return nil }
+func (*staticReplica) Upgrade() (cluster.Upgrade, bool)    { return cluster.Upgrade{}, false }
 
 func (r *staticReplica) applyCommand(cmd fsm.Command) {
 	r.index++

@@ -16,7 +16,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/cli/simulate"
-	"github.com/selfware/selfware/internal/server/pagesource"
 	"github.com/selfware/selfware/internal/server/web"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/status/usagehistory"
@@ -45,8 +44,6 @@ type Cluster struct {
 	output map[string][]web.LogLine
 	slow   string // the node with a slow disk
 }
-
-var _ pagesource.Running = (*Cluster)(nil)
 
 // New returns a cluster in which trees have run for a minute.
 func New(t testing.TB, faults []spec.Fault, files ...string) *Cluster {
