@@ -14,7 +14,7 @@ import (
 //   - A new cluster gets its id and the newest level.
 //   - Data of an older version gets the level of the previous release. So only the replay of old logs follows older
 //     rules, and no other code has to know them.
-//   - A state from version 0.1 records that its API is closed. Nodes of version 0.8 decide by that record.
+//   - A state from version 0.1 records that its API is closed. Without that record it refuses tokens for worker nodes.
 func (l *leader) prepareState() error {
 	entry := fsm.Entry{Time: l.n.stateClock(), Wall: time.Now().UnixMilli()}
 	var mayBeOld []string

@@ -3,7 +3,7 @@ package fsm
 import "github.com/selfware/selfware/tree/message"
 
 // The files old_rules*.go have everything that earlier releases did differently. You need not read them to understand what
-// a cluster does today. It runs the rules of levels 0 to 6 only while it replays an old log, and those of the previous release
+// a cluster does today. It runs the rules of levels 0 to 7 only while it replays an old log, and those of the previous release
 // until its upgrade is finished.
 //
 // The scheme is that of supervisor/core/old_rules.go. The other files lead here only through statements such as

@@ -11,7 +11,9 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -35,6 +37,7 @@ var recordedLevels = []recordedLevel{
 	{5, "0.6", TypeMirror, levelFiveInputs, readLogsOnce("testdata/level5")},
 	{6, "0.7", TypeMirror, levelFiveInputs, readLogsOnce("testdata/level6")},
 	{7, "0.8", TypeAudit, levelFiveInputs, readLogsOnce("testdata/level7")},
+	{8, "0.9", TypeNames, levelEightInputs, readLogsOnce("testdata/level8")},
 }
 
 func readLogsOnce(dir string) func() ([]*zeroLog, error) {
@@ -67,6 +70,9 @@ func TestRecordedLevelsReplay(t *testing.T) {
 
 // TestRecordedLevelsAreComplete: the logs contain every type of command and input of their release.
 func TestRecordedLevelsAreComplete(t *testing.T) {
+	if last := recordedLevels[len(recordedLevels)-1].level; last != release.PreviousLevel {
+		t.Errorf("the logs end with level %d, but level %d is released", last, release.PreviousLevel)
+	}
 	for _, r := range recordedLevels {
 		seen := make(map[string]int)
 		for _, log := range r.logs(t) {
@@ -87,6 +93,55 @@ func TestRecordedLevelsAreComplete(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestRaisingRecordedStatesKeepsOrders raises the last state of each recorded replica to the previous release's level, as a
+// leader does with old data, and then to the newest level. No life gets another order or fencing token, and new tokens begin
+// with the time.
+func TestRaisingRecordedStatesKeepsOrders(t *testing.T) {
+	need.NoRaceDetector(t, "it has one goroutine")
+	logs := slices.Clone(zeroLogs(t))
+	for _, r := range recordedLevels {
+		logs = append(logs, r.logs(t)...)
+	}
+	orders := reach.NewCounter(t, "orders")
+	for _, log := range slices.DeleteFunc(logs, func(log *zeroLog) bool { return log.Tree }) {
+		r := log.begin(t).(replica)
+		for _, e := range log.Entries {
+			if _, err := r.Apply(e.Index, e.Data); err != nil {
+				t.Fatalf("%s, entry %d: %v", log.Name, e.Index, err)
+			}
+		}
+		from, before, prefix := r.s.level, r.describeOrders(), View{s: &r.s}.FencePrefix()
+		for _, level := range []int{release.PreviousLevel, MaxLevel} {
+			entry := Entry{Time: r.s.clock, Wall: someWallTime, Commands: []Command{raiseTo(level)}}
+			if _, err := r.Apply(r.s.index+1, must(entry.Encode())); err != nil || r.s.level < level {
+				t.Fatalf("%s: cannot raise level %d to %d: %v", log.Name, from, level, err)
+			}
+		}
+		if after := r.describeOrders(); !slices.Equal(after, before) {
+			t.Errorf("%s: at level %d the orders were\n%q\nand now they are\n%q", log.Name, from, before, after)
+		}
+		if got, want := (View{s: &r.s}).FencePrefix(), max(prefix, someWallTime/1000); got != want {
+			t.Errorf("%s: after level %d, new fencing tokens begin with %d, want %d", log.Name, from, got, want)
+		}
+		if err := New().Restore(r.state(t)); err != nil {
+			t.Errorf("%s: the state that came from level %d does not open: %v", log.Name, from, err)
+		}
+		orders.Add(len(before))
+	}
+}
+
+// describeOrders returns what each node must run or stop, with the fencing tokens.
+func (r replica) describeOrders() (lines []string) {
+	r.View(func(v View) {
+		for _, n := range v.Nodes() {
+			for _, o := range v.Orders(n.ID) {
+				lines = append(lines, fmt.Sprint(n.ID, " ", o.Action, " ", o.Path, " ", o.Generation, " ", o.Epoch))
+			}
+		}
+	})
+	return lines
 }
 
 // countTypes counts the input or the types of the commands in an entry of a log.
@@ -175,6 +230,13 @@ var levelFourInputs = func() map[string]tree.Input {
 var levelFiveInputs = func() map[string]tree.Input {
 	all := map[string]tree.Input{"SettleKept": tree.SettleKept{}}
 	maps.Copy(all, levelFourInputs)
+	return all
+}()
+
+// levelEightInputs adds the input that came with level 8.
+var levelEightInputs = func() map[string]tree.Input {
+	all := map[string]tree.Input{"ChangeNames": tree.ChangeNames{}}
+	maps.Copy(all, levelFiveInputs)
 	return all
 }()
 
