@@ -1,6 +1,6 @@
 package compat
 
-// This file checks the Compose project and the job of versions 0.5 to 0.8. Both have encrypted values.
+// This file checks the Compose project and the job of versions 0.5 to 0.9. Both have encrypted values.
 
 func checkBlog(s stored) {
 	s.checkBlogPassword("second-password")

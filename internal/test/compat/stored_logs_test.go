@@ -26,6 +26,7 @@ var storedLogs = []struct {
 	{frozen.Version07, "data.tar.gz", "28971b20761b96b3efc93af110e0a8ae6796c8cf2f71cd8bd665ec61a8178f7a", 78},
 	{frozen.Version08, "data.tar.gz", "c56d597417478d1d059e986c4751d0204c728063e9439059775680fde1e00b27", 87},
 	{frozen.Version08, "shop/n1-data.tar.gz", "9eb53df655aa492f58e38e4ba5f5abd2fcddd8074bab024246d3060659c62700", 106},
+	{frozen.Version09, "data.tar.gz", "97761ba0148ed5728e1b13a6c56e7ab311a84ff3bcb2189edaaa24349c3d7c1a", 111},
 }
 
 // TestStoredLogsReplay: the log in a data dir of a release leads to the same state as it did

@@ -87,6 +87,14 @@ var storedClusters = []storedCluster{
 		holds: checks{checkShop, checkMirror},
 		works: checks{restoreShopPages},
 	},
+	{
+		name: "blog", folder: frozen.Version09, prepare: withImage, unpack: unpackNodes, trees: "blog:2 jobs:2 saas:1 window:1",
+		holds: checks{
+			checkBlog, checkUploads, checkFirstContent, checkScratchFile,
+			checkRestartWindow, checkCredentials("window/worker"), checkLogin, checkTenants, checkStrandedCopy,
+		},
+		works: checks{rollBackBlog, useUpRestartWindow, importStrandedCopy},
+	},
 }
 
 // TestStoredDataOpens starts this build on the data dirs and stores of each release. The data is whole after the first
@@ -142,6 +150,11 @@ var storedBackups = []storedCluster{
 	{
 		name: "shop", folder: frozen.Version08 + "/shop", prepare: withShopAddresses, unpack: restoreShop, trees: "shop:1",
 		holds: checks{checkRestoredShop},
+	},
+	{
+		name: "blog", folder: frozen.Version09, prepare: onLoopback(1), unpack: restoreBackup("backup.snap"), trees: "jobs:2 saas:1 window:1",
+		holds: checks{checkNames("acme", "bolt")},
+		works: checks{rollBackJob},
 	},
 }
 

@@ -18,21 +18,25 @@ func checkRestartWindow(s stored) {
 	s.checkPlanIsEmpty("window.yaml")
 }
 
-// useUpRestartWindow checks that the stored restarts count: one more crash is restarted, and the next one fails the tree. It is
-// not for the data of version 0.1, whose nodes report no clean stop, so that the last restart stays reserved.
+// useUpRestartWindow checks that the stored restarts count: one more crash is restarted, and the next one exceeds the
+// limit. Then the tree of version 0.8 fails, and the worker of a later version waits for a retry. The check is not for the data
+// of version 0.1, whose nodes report no clean stop, so that the last restart stays reserved.
 func useUpRestartWindow(s stored) {
 	for used := 2; used <= 3; used++ {
 		if err := syscall.Kill(s.waitForRestartsUsed(used).PID, syscall.SIGKILL); err != nil {
 			s.T.Fatal(err)
 		}
 	}
-	s.Wait("the failure of the tree", func(status apitype.Status) string {
+	s.Wait("the restart limit", func(status apitype.Status) string {
 		for _, t := range status.Trees {
 			if t.Name == "window" && t.Status == "failed" {
 				return ""
 			}
 		}
-		return fmt.Sprintf("its worker is %+v", lab.Workers(status)["window/worker"])
+		if worker := lab.Workers(status)["window/worker"]; !strings.Contains(worker.Reason, "on_exhausted: retry_after") {
+			return fmt.Sprintf("the worker is %+v", worker)
+		}
+		return ""
 	})
 }
 
