@@ -310,7 +310,7 @@ func (t Tree) File(program, socket string) string {
 		text += "  - id: " + m.ID + "\n" + keys
 	}
 	if t.maxNames > 0 {
-		return text // no tree of version 0.8 has a named pool
+		return text // named pools came after OTP's defaults were dropped
 	}
 	return oldspec.File(text) // the checkers know OTP's rules
 }

@@ -54,7 +54,7 @@ func (c *client) asks(round int) []ask {
 	}
 	return []ask{
 		{http.MethodPut, "/v1/trees/shop", c.mark(c.tree.text(round))},
-		{http.MethodPut, ledgerPath, fmt.Sprintf(`{edition: 2, name: ledger, children: [{id: a, run: echo %d, schedule: manual}]}`, round)},
+		{http.MethodPut, ledgerPath, fmt.Sprintf(`{name: ledger, children: [{id: a, run: echo %d, schedule: manual}]}`, round)},
 		verb("move", "shop/busy/wanderer"),
 		{http.MethodPost, "/v1/scale", fmt.Sprintf(`{"path": "shop/busy/jobs", "size": %d}`, 1+round%3)},
 		verb("restart", "shop/busy/pair"),

@@ -69,8 +69,7 @@ func inNamespacesWithRelease(t *testing.T) bool {
 
 // containersTree is the format of a tree file. It takes an image, a second image that only the instances
 // of "web" use, and a folder of files.
-const containersTree = `edition: 2
-name: box
+const containersTree = `name: box
 children:
   - {id: db, image: %[1]q, run: nc -ll -p 7000 -e cat, user: app, volumes: {db: /data}, env: MARK, grace: 100ms,
      ports: {echo: {at: 7000, publish: 7001, hold: 1m}}}

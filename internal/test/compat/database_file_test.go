@@ -25,8 +25,8 @@ services:
 volumes: {dbdata: {}}
 `
 
-// TestDatabaseFileMovesToAVolume deploys a database as a single file with the previous release, and follows the steps with which
-// this release refuses its next restart.
+// TestDatabaseFileMovesToAVolume deploys a single writable file with the previous release. The file then turns out to be a
+// database, and the test follows the steps with which this release refuses the next restart.
 func TestDatabaseFileMovesToAVolume(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "git")
@@ -43,20 +43,20 @@ func TestDatabaseFileMovesToAVolume(t *testing.T) {
 			t.Fatalf("%s: %s", line, errOut)
 		}
 	}
-	c.track("compose.yaml", fmt.Sprintf(databaseFileProject, image, 1, "./app.db:/tmp/app.db"))
-	c.track("app.db", "old rows\n")
-	runCommand("tar -C " + c.dir + " -cf - app.db | selfware-node volumes import shop/web-app-db")
+	c.track("compose.yaml", fmt.Sprintf(databaseFileProject, image, 1, "./store:/tmp/store"))
+	c.track("store", "old rows\n")
+	runCommand("tar -C " + c.dir + " -cf - store | selfware-node volumes import shop/web-store")
 	c.deploy(0, "Applied")
-	c.expectOutput("", "echo new rows >/tmp/app.db-wal")
+	c.expectOutput("", "echo new rows >/tmp/store-wal")
 
 	c.upgradeNode(now)
-	c.deployNewDefaults("--yes") // each change warns of the file
+	c.track("store", "SQLite format 3\x00")
 	c.deploy(0, "no changes", "--safe")
-	c.track("compose.yaml", fmt.Sprintf(databaseFileProject, image, 2, "./app.db:/tmp/app.db"))
+	c.track("compose.yaml", fmt.Sprintf(databaseFileProject, image, 2, "./store:/tmp/store"))
 	refusal := c.deploy(1, "replace its mount by `dbdata:/dbdata`")
 	runCommand(regexp.MustCompile("`(selfware-node exec .*?)`").FindStringSubmatch(refusal)[1])
 	c.track("compose.yaml", fmt.Sprintf(databaseFileProject, image, 2, "dbdata:/dbdata"))
 	c.deploy(0, "Applied", "--yes")
-	c.expectOutput("old rows\nnew rows\n", "cat /dbdata/app.db /dbdata/app.db-wal")
+	c.expectOutput("old rows\nnew rows\n", "cat /dbdata/store /dbdata/store-wal")
 	c.deploy(0, "no changes", "--safe")
 }

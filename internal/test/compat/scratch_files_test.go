@@ -56,7 +56,6 @@ func TestScratchFileIsCopiedForEachRun(t *testing.T) {
 	c.expectOutput("", changeCopies)
 
 	c.upgradeNode(now)
-	c.deployNewDefaults("--safe")
 	c.deploy(0, "no changes", "--safe")
 	c.expectOutput("own\nown\nown\nown\n", readCopies)
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,9 +18,10 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// TestUpgradeWithServices upgrades three nodes of the previous release that have ports, a URL, secrets, jobs and
-// exclusive children, while clients use the ports and the API. No process changes and no request
-// fails. One node goes back and forward again. After the level has risen, no node can go back.
+// TestUpgradeWithServices upgrades three nodes of the previous release that have ports, a URL, secrets, jobs, a named pool
+// and exclusive children, while clients use the ports and write through the API. After each step, every child that no client
+// has restarted still has its pid, no request has failed, and no confirmed write is lost. One node goes back and forward again.
+// After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
 	old, now := previousAndPresent(t)
 	s := startServices(t, old)
@@ -75,6 +77,7 @@ children:
     env: *env
     ports: {echo: {at: "%[2]s:17402", publish: 17404}}
     exclusive: true
+  - {id: tenants, pool: {named: true, template: {run: sleep 100000, env: *env}}}
   - {id: tick, run: [sh, -c, 'echo $SELFWARE_EPOCH >>%[3]s'], env: *env, schedule: every 1s}
   - {id: job-n1, run: [printenv, PASSWORD], env: *env, schedule: manual, nodes: [n1]}
   - {id: job-n2, run: [printenv, PASSWORD], env: *env, schedule: manual, nodes: [n2]}
@@ -86,7 +89,7 @@ type services struct {
 	*mixed
 	addresses  []string // of the ports, inside the cluster and at each node
 	traffic    *traffic
-	servers    []string // the processes behind the ports
+	servers    []string // the processes behind the ports and the URL, and those of the named pool
 	ticks      string   // the file of the job "tick"
 	credential string   // with the role view
 }
@@ -103,6 +106,7 @@ func startServices(t *testing.T, b build) *services {
 	s.CLIWithInput(password, nil, "secret", "set", "services/password", "--data", s.Nodes[0].Dir)
 	s.credential = strings.TrimSpace(s.CLI("access", "add", "viewer", "--role", "view", "--print", "--data", s.Nodes[0].Dir))
 	s.Apply(fmt.Sprintf(servicesTree, fmt.Sprintf(`[%q, %s, "127.0.0.1:$(PORT)"]`, self, echoServerArg), ip, s.ticks))
+	s.CLI("instances", "add", "services/tenants", "acme", "bolt", "--wait", "--data", s.Nodes[0].Dir)
 	s.addresses = []string{ip + ":17401", ip + ":17402"}
 	for _, p := range s.Nodes {
 		s.addresses = append(s.addresses, p.IP+":17403", p.IP+":17404")
@@ -117,16 +121,18 @@ func startServices(t *testing.T, b build) *services {
 		}
 		return ""
 	})
-	if s.servers = s.serverProcesses(); len(s.servers) != 3 {
-		t.Fatalf("want three servers, have %q", s.servers)
-	}
 	s.traffic = startTraffic(t, append(echoTargets(s.addresses), startSite(s.Cluster, self)...))
+	if s.servers = s.serverProcesses(); len(s.servers) != 7 {
+		t.Fatalf("want seven servers, have %q", s.servers)
+	}
 	return s
 }
 
+var serverPath = regexp.MustCompile(`^(services/(web|store|tenants)|site/web)`)
+
 func (s *services) serverProcesses() []string {
 	return slices.DeleteFunc(s.DescribeProcesses(), func(process string) bool {
-		return !strings.HasPrefix(process, "services/web") && !strings.HasPrefix(process, "services/store")
+		return !serverPath.MatchString(process)
 	})
 }
 

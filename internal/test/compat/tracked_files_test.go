@@ -54,7 +54,6 @@ func TestTrackedFilesOfComposeProjects(t *testing.T) {
 	c.expectOutput("", "mkdir -p /media/avatars && echo upload > /media/avatars/1")
 
 	c.upgradeNode(now)
-	c.deployNewDefaults("--safe")
 	c.deploy(0, "no changes", "--safe")
 	c.CLI("upgrade", "--finish", "--yes", "--data", data)
 	waitForLevel(c.Cluster, fsm.MaxLevel)
@@ -125,17 +124,6 @@ func (c checkout) deploy(wantCode int, want string, flags ...string) string {
 		c.T.Fatalf("apply exits with code %d, want %d and %q:\n%s%s", code, wantCode, want, errOut, out)
 	}
 	return output
-}
-
-// deployNewDefaults applies the unchanged project after an upgrade. That stores today's delay between retries, and must restart
-// nothing.
-func (c checkout) deployNewDefaults(flag string) {
-	c.T.Helper()
-	before := lab.Workers(c.Status())["shop/web"]
-	c.deploy(0, "Applied", flag)
-	if web := lab.Workers(c.Status())["shop/web"]; web.PID != before.PID || web.Epoch != before.Epoch {
-		c.T.Errorf("shop/web is\n%+v\nbut it was\n%+v", web, before)
-	}
 }
 
 // upgradeNode upgrades the only node, and waits until it has a session with itself as the leader. Before that, it answers

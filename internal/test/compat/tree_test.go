@@ -21,11 +21,10 @@ func (t tree) stays(path string) bool {
 	return strings.HasPrefix(path, "shop/calm/shared") || !t.restored && strings.HasPrefix(path, "shop/calm/")
 }
 
-// text is the file of a version of the programs that are updated. With its first line, both releases read it alike.
+// text is the file of a version of the programs that are updated.
 func (t tree) text(version int) string {
 	var b strings.Builder
-	b.WriteString(`edition: 2
-name: shop
+	b.WriteString(`name: shop
 update: none
 restart_policy: {max_restarts: 10000, max_seconds: 60, backoff: {fixed: 0s}}
 children:

@@ -31,8 +31,7 @@ services:
 `
 
 // TestUnchangedProjectRestartsNothing deploys a project with the previous release, and applies it again after an upgrade, at
-// that release's level and at the newest one. Only the first apply makes a revision, for today's delay between retries. The
-// service keeps its process.
+// that release's level and at the newest one. The tree keeps its revision, and the service keeps its process.
 func TestUnchangedProjectRestartsNothing(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "git")
@@ -62,13 +61,12 @@ func TestUnchangedProjectRestartsNothing(t *testing.T) {
 			t.Errorf("%s, the same project changes the tree:\n%s", when, out)
 		}
 		s := c.Status()
-		if web := lab.Workers(s)["shop/web"]; web.PID != before.PID || web.Epoch != before.Epoch || s.Trees[0].Revision != 2 {
+		if web := lab.Workers(s)["shop/web"]; web.PID != before.PID || web.Epoch != before.Epoch || s.Trees[0].Revision != 1 {
 			t.Errorf("%s, the tree has revision %d, and shop/web is\n%+v\nbut it was\n%+v", when, s.Trees[0].Revision, web, before)
 		}
 		c.expectOutput("git\nupload\nkept\n", "cat /media/logo /media/upload /state.json")
 	}
 	c.upgradeNode(now)
-	c.CLI(apply...)
 	applyAgain("after the upgrade")
 	c.CLI("upgrade", "--finish", "--yes", "--data", data)
 	waitForLevel(c.Cluster, fsm.MaxLevel)

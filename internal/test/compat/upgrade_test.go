@@ -1,6 +1,9 @@
 package compat
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -37,6 +40,21 @@ func TestUpgradeInEachOrder(t *testing.T) {
 	m.finish(now, fsm.MaxLevel)
 	m.CLI("rotate", "--data", m.Nodes[1].Dir)
 	m.check()
+}
+
+// TestCommandShipsFilesToPreviousRelease applies a tree with files through a leader of the previous release. Version 0.9
+// refuses such a file unless the command marks it with "edition: 2".
+func TestCommandShipsFilesToPreviousRelease(t *testing.T) {
+	needWhole(t)
+	old, now := previousAndPresent(t)
+	c := lab.StartCluster(t, lab.Config{Bin: old.bin, Nodes: 1, Profile: profile})
+	files := t.TempDir()
+	if err := os.WriteFile(filepath.Join(files, "word"), []byte("shipped\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	c.Bin = now.bin
+	c.Apply(fmt.Sprintf("name: t\nchildren:\n  - {id: a, files: %q, run: sleep 100000, env: MARK}\n", files))
+	waitForOutput(c, "t/a", "shipped\n", "cat word")
 }
 
 // TestUpgradedKeeperLeavesNothing: what a node of the released version has started ends with its

@@ -100,11 +100,8 @@ func (tm *team) startDeploy(next commit) *command {
 	return apply
 }
 
-// requireRefusal deploys as a script does. The command must fail and name the cause, unless it is the previous version's.
+// requireRefusal deploys as a script does. The command must fail and name the cause.
 func (tm *team) requireRefusal(cause string, args ...string) {
-	if tm.program != tm.binary {
-		return
-	}
 	apply := tm.startCommand(args...)
 	<-apply.done
 	isRefused := !apply.succeeded && strings.Contains(apply.output, "nothing was applied") && strings.Contains(apply.output, cause)

@@ -89,7 +89,7 @@ func (tm *team) followAdvice(failed *command) {
 	advice := parseAdvice(failed.output)
 	update := tm.fetchUpdate()
 	isHeldUp := update.Migration != "" || update.Status == "halted" && tm.monitor.isMigrationStuck()
-	hasOnlyManual := !slices.Contains(failed.args, "--wait") || tm.program != tm.binary && len(advice) == 0
+	hasOnlyManual := !slices.Contains(failed.args, "--wait")
 	if isHeldUp && hasOnlyManual {
 		advice = [][]string{{"restart", "shop/migrate"}}
 	}

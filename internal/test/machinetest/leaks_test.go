@@ -54,7 +54,7 @@ const (
 // list in YAML.
 func (m *machine) applyHog(name, args, volumes string) {
 	m.t.Helper()
-	m.writeFile(name+".yaml", fmt.Sprintf("edition: 2\nname: %[1]s\nchildren:\n  - {id: hog, run: perl /srv/hog %[1]s %s, volumes: %s}\n", name, args, volumes))
+	m.writeFile(name+".yaml", fmt.Sprintf("name: %[1]s\nchildren:\n  - {id: hog, run: perl /srv/hog %[1]s %s, volumes: %s}\n", name, args, volumes))
 	m.run(fmt.Sprintf("rm -f /run/hog-%[1]s; selfware-node apply %[1]s.yaml --wait --stable-for 3s --timeout 10m", name))
 	m.waitFor(name+" has taken its memory", "test -e /run/hog-"+name)
 }

@@ -52,8 +52,7 @@ func (s *shell) readNumber(line string) int {
 
 // busyTree has a container that fills the machine to 85 %. Then it keeps reading a file that does not fit into the rest.
 // It reads through a mapping too, because that makes the kernel age its pages quickly.
-const busyTree = `edition: 2
-name: busy
+const busyTree = `name: busy
 children:
   - id: reader
     image: docker-archive:web.tar
@@ -104,8 +103,7 @@ func (s *shop) workOnFullMachine(m *machine) {
 }
 
 // logsTree has children that each print a little less than the size at which a log is rotated.
-const logsTree = `edition: 2
-name: logs
+const logsTree = `name: logs
 children:
   - id: talk
     replicas: 28
@@ -121,8 +119,7 @@ func (s *shop) writeManyLogs(m *machine) {
 }
 
 // slowLeakTree has a container that takes some MiB at once, and then 1 MiB every second.
-const slowLeakTree = `edition: 2
-name: slow
+const slowLeakTree = `name: slow
 children:
   - id: drip
     image: docker-archive:web.tar

@@ -16,7 +16,7 @@ func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
 	n1.run("systemd-run selfware-node join 10.0.0.1 --bind 10.0.0.1 --name third --port 7410 --data /var/lib/third --token $(selfware-node token)")
 	n1.waitFor("three nodes vote", "test $(selfware-node nodes | grep -cE 'voter|leader') = 3")
 
-	n1.writeFile("notes.yaml", "edition: 2\nname: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data], mirror: 64MiB, nodes: [n2]}\n")
+	n1.writeFile("notes.yaml", "name: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data], mirror: 64MiB, nodes: [n2]}\n")
 	// n2 may not have noticed the package yet, so the first home can be either node.
 	n1.waitFor("the tree runs", "selfware-node apply notes.yaml --wait --timeout 5m")
 	n1.waitFor("the child is on n2", "selfware-node volumes | grep -E 'notes/data +n2 ' || selfware-node move notes/writer --to n2")

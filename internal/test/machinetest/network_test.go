@@ -12,8 +12,7 @@ const describeNetwork = `ip -br link | cut -d ' ' -f 1; ip -4 route show table a
 grep -r . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv4/conf/*/forwarding`
 
 // networkTree has a server on each machine. It answers with its name and the address of its client, on a port that is not declared.
-const networkTree = `edition: 2
-name: pair
+const networkTree = `name: pair
 children:
   - {id: one, nodes: [n1], image: "docker-archive:tiny.tar", run: httpd -f -p 8000 -h /www, grace: 1s}
   - {id: two, nodes: [n2], image: "docker-archive:tiny.tar", run: httpd -f -p 8000 -h /www, grace: 1s}

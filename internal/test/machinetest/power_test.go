@@ -6,7 +6,7 @@ func TestVolumeSurvivesAMoveAndAPowerCut(t *testing.T) {
 	needMachines(t)
 	machines := installCluster(t, debian12, debian13)
 	n1, n2 := machines[0], machines[1]
-	n1.writeFile("notes.yaml", "edition: 2\nname: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data]}\n")
+	n1.writeFile("notes.yaml", "name: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data]}\n")
 	n1.run("selfware-node apply notes.yaml --wait --timeout 5m")
 	const inChild = "selfware-node exec notes/writer -- sh -c "
 	for _, node := range []string{"n1", "n2"} { // so that the volume crosses the link, wherever it was created

@@ -13,8 +13,7 @@ ufw allow from ` + testAddress + `; ufw limit ssh; ufw allow 80,443/tcp; ufw all
 ufw reject out proto tcp to 169.254.0.0/16; ufw --force enable; sync`
 
 // leakTree has a container without a limit, which takes 5 MiB every 0.1 s.
-const leakTree = `edition: 2
-name: leak
+const leakTree = `name: leak
 children:
   - id: leak
     image: docker-archive:web.tar

@@ -25,8 +25,7 @@ func TestDebianTesting(t *testing.T) {
 	}
 }
 
-const initTree = `edition: 2
-name: box
+const initTree = `name: box
 children:
   - {id: worker, image: "docker-archive:box.tar", run: sleep 1d, init: true, grace: 1s}
 `

@@ -12,8 +12,7 @@ import (
 )
 
 // shopTree is examples/site as a tree file.
-const shopTree = `edition: 2
-name: shop
+const shopTree = `name: shop
 children:
   - id: db
     image: docker-archive:db.tar

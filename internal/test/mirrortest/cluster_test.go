@@ -200,7 +200,7 @@ func (c *cluster) applyTree(children ...string) {
 func (c *cluster) writeTree(children ...string) string {
 	c.t.Helper()
 	path := c.treeFile()
-	check(c.t, os.WriteFile(path, []byte("edition: 2\nname: t\nchildren:\n"+strings.Join(children, "")), 0o644))
+	check(c.t, os.WriteFile(path, []byte("name: t\nchildren:\n"+strings.Join(children, "")), 0o644))
 	_, err := c.tryCommand("validate", path)
 	check(c.t, err)
 	return path
