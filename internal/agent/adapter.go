@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/runner"
@@ -27,7 +28,15 @@ func (a adapter) SetStop(ref tree.Ref, p *tree.Program) { a.r.SetStop(Key(ref), 
 
 func (a adapter) SetPaused(ref tree.Ref, paused bool) { a.r.SetPaused(Key(ref), paused) }
 
-func (a adapter) setLogAge(ref tree.Ref, age time.Duration) { a.r.SetLogAge(Key(ref), age) }
+func (a adapter) SetLogAge(ref tree.Ref, age time.Duration) { a.r.SetLogAge(Key(ref), age) }
+
+func (a adapter) SetHosts(ref tree.Ref, text string) { a.r.SetHosts(Key(ref), text) }
+
+func (a adapter) UpdateFolders(ref tree.Ref, f *claim.Folders) { a.r.UpdateFolders(Key(ref), f) }
+
+func (a adapter) Hurry(ref tree.Ref, left time.Duration) { a.r.Hurry(Key(ref), left) }
+
+func (a adapter) ReloadFiles(ref tree.Ref) { a.r.ReloadFiles(Key(ref)) }
 
 func (a adapter) Retain(wanted func(path string) bool) { a.r.Retain(wanted) }
 

@@ -30,7 +30,6 @@ func (m logPosition) before(n logPosition) bool {
 // Agent carries out the orders for its node. Only the goroutine of Run uses its fields.
 type Agent struct {
 	cfg Config
-	opt optional
 	log *slog.Logger
 	rng *rand.Rand
 
@@ -78,7 +77,7 @@ func New(c Config) (*Agent, error) {
 	}
 	c.applyDefaults()
 	a := &Agent{
-		cfg: c, opt: findOptional(c.Runner, c.Ports), log: c.Logger, table: newTable(),
+		cfg: c, log: c.Logger, table: newTable(),
 		introduce: make(chan struct{}, 1), specRequests: make(chan specRequest),
 		rng: rand.New(rand.NewPCG(c.Seed, uint64(crc32.ChecksumIEEE([]byte(c.Node.ID))))), // nodes have equal seeds
 	}

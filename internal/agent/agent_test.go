@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
@@ -26,6 +27,16 @@ func (n *notes) Live() []link.Life             { return nil }
 func (n *notes) Hold(time.Duration)            {}
 func (n *notes) Settle(tree.Ref)               {}
 func (n *notes) Events() <-chan Event          { return n.events }
+
+func (*notes) SetStop(tree.Ref, *tree.Program)        {}
+func (*notes) SetPaused(tree.Ref, bool)               {}
+func (*notes) SetLogAge(tree.Ref, time.Duration)      {}
+func (*notes) SetHosts(tree.Ref, string)              {}
+func (*notes) UpdateFolders(tree.Ref, *claim.Folders) {}
+func (*notes) Renew(Launch)                           {}
+func (*notes) Hurry(tree.Ref, time.Duration)          {}
+func (*notes) ReloadFiles(tree.Ref)                   {}
+func (*notes) Retain(func(string) bool)               {}
 
 // still is an agent in a settled session, whose loop does not run.
 func still(t *testing.T) (*Agent, *notes) {

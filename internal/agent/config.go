@@ -40,7 +40,7 @@ type Launch struct {
 	Exclusive bool
 	// LeaseOnly is copied from tree.Order.LeaseOnly.
 	LeaseOnly bool
-	// Paused means that no health check may end the process. See Pauser.
+	// Paused means that no health check may end the process. See Processes.SetPaused.
 	Paused bool
 	// Tail means that if the process fails, its last event must include the end of its output.
 	Tail bool
@@ -86,6 +86,30 @@ type Processes interface {
 	// Events returns the channel of events. The agent is its only reader. It is closed when the table
 	// ends.
 	Events() <-chan Event
+
+	// The following methods change a process that is starting or running. They ignore unknown processes.
+
+	// SetStop gives a process the StopSignal and the Grace of p.
+	SetStop(ref tree.Ref, p *tree.Program)
+	// SetPaused changes Launch.Paused. After a pause, each check has its whole time again.
+	SetPaused(ref tree.Ref, paused bool)
+	// SetLogAge changes the maximum age of the logs of a process.
+	SetLogAge(ref tree.Ref, age time.Duration)
+	// SetHosts changes the /etc/hosts of a container.
+	SetHosts(ref tree.Ref, text string)
+	// UpdateFolders changes Launch.Folders for a start that waits for its volumes.
+	UpdateFolders(ref tree.Ref, f *claim.Folders)
+	// Renew gives the process the files of l.Secrets. If any file has changed, it also sends the signal
+	// l.Program.OnSecret.
+	Renew(l Launch)
+	// Hurry announces that a process which is being stopped will be killed when left has passed.
+	Hurry(ref tree.Ref, left time.Duration)
+	// ReloadFiles answers runner.Changed with a reload.
+	ReloadFiles(ref tree.Ref)
+
+	// Retain frees the resources that are kept from one process of a child to the next, for all children
+	// for which wanted returns false.
+	Retain(wanted func(path string) bool)
 }
 
 // Config is what an agent needs.

@@ -17,13 +17,6 @@ import (
 
 // This file describes the container of a program that runs from an image, and keeps its host names current.
 
-// hostsSetter is a process table in which the /etc/hosts of a container can change while it runs.
-type hostsSetter interface {
-	setHosts(ref tree.Ref, text string)
-}
-
-func (a adapter) setHosts(ref tree.Ref, text string) { a.r.SetHosts(Key(ref), text) }
-
 // containerOf returns the container of a program with these folders, or nil if the program has no image.
 func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 	if p.Container == nil {
@@ -78,13 +71,6 @@ func findShippedSource(f *claim.Folders, m tree.Mount) string {
 	return ""
 }
 
-func (a *Agent) currentServices() netns.Services {
-	if a.opt.serviceLister != nil {
-		return a.opt.serviceLister.Services()
-	}
-	return nil
-}
-
 // hostsOf returns the host name and the /etc/hosts of the container of an order.
 func hostsOf(path string, o *order, services netns.Services) (hostname, hosts string) {
 	hostname = cmp.Or(o.program.Container.Hostname, defaultHostnameOf(path, o))
@@ -134,8 +120,8 @@ func aliasesOf(path string, o *order) map[string]string {
 
 // updateHosts gives running containers the names of children that have been added or removed.
 func (a *Agent) updateHosts() {
-	services := a.currentServices()
-	if a.opt.hostsSetter == nil || maps.Equal(services, a.services) {
+	services := a.cfg.Ports.Services()
+	if maps.Equal(services, a.services) {
 		return
 	}
 	a.services = services
@@ -144,7 +130,7 @@ func (a *Agent) updateHosts() {
 			o := &e.child.orders[i]
 			if o.program != nil && o.program.Container != nil && e.findLife(o.epoch) != nil {
 				_, hosts := hostsOf(path, o, services)
-				a.opt.hostsSetter.setHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
+				a.cfg.Runner.SetHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
 			}
 		}
 	}

@@ -79,7 +79,7 @@ type hostsTable struct {
 	hosts map[tree.Ref]string
 }
 
-func (h hostsTable) setHosts(ref tree.Ref, text string) { h.hosts[ref] = text }
+func (h hostsTable) SetHosts(ref tree.Ref, text string) { h.hosts[ref] = text }
 
 type fixedServices struct {
 	Ports
@@ -91,7 +91,7 @@ func (f fixedServices) Services() netns.Services { return f.services }
 func TestRunningContainersGetNewNames(t *testing.T) {
 	hosts := make(map[tree.Ref]string)
 	services := netns.Services{"shop/db": netip.MustParseAddr("198.18.0.1")}
-	a := &Agent{table: newTable(), opt: findOptional(hostsTable{hosts: hosts}, fixedServices{services: services})}
+	a := &Agent{table: newTable(), cfg: Config{Runner: hostsTable{hosts: hosts}, Ports: fixedServices{services: services}}}
 	image, running := &tree.Program{Container: new(tree.Container)}, []life{{epoch: 1}}
 	a.table.getOrAddEntry("shop/web").child = child{orders: []order{{epoch: 1, program: image}, {epoch: 2, program: image}}, lives: running}
 	a.table.getOrAddEntry("shop/plain").child = child{orders: []order{{epoch: 1, program: new(tree.Program)}}, lives: running}

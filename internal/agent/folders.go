@@ -121,23 +121,13 @@ func (a *Agent) mustWaitForPredecessor(path string, o *order) bool {
 	return false
 }
 
-// folderUpdater is a process table in which a start may wait for its volumes.
-type folderUpdater interface {
-	updateFolders(ref tree.Ref, f *claim.Folders)
-}
-
-func (a adapter) updateFolders(ref tree.Ref, f *claim.Folders) { a.r.UpdateFolders(Key(ref), f) }
-
 // updateWaitingStarts gives lives that are starting the volumes of their latest orders. After a move was aborted, only
 // the new order may open the volume that the move has sealed.
 func (a *Agent) updateWaitingStarts(orders []link.Order) {
-	if a.opt.folderUpdater == nil {
-		return
-	}
 	for i := range orders {
 		o := &orders[i]
 		if o.Action != tree.Halt && o.Program != nil && len(o.Program.Volumes) > 0 {
-			a.opt.folderUpdater.updateFolders(o.Ref, a.foldersOf(o.Path, o.Instance, o.Program, o.SharedUses))
+			a.cfg.Runner.UpdateFolders(o.Ref, a.foldersOf(o.Path, o.Instance, o.Program, o.SharedUses))
 		}
 	}
 }

@@ -25,7 +25,7 @@ func (t *folderTable) Start(l Launch) error {
 	return nil
 }
 
-func (t *folderTable) updateFolders(_ tree.Ref, f *claim.Folders) { t.updates = append(t.updates, f) }
+func (t *folderTable) UpdateFolders(_ tree.Ref, f *claim.Folders) { t.updates = append(t.updates, f) }
 
 func foldersForTest(treeName, instance string, p *tree.Program) *claim.Folders {
 	f := &claim.Folders{Files: "/files/" + treeName}
@@ -43,7 +43,7 @@ func TestProcessGetsItsFolders(t *testing.T) {
 	}{{false, "", "/files/shop"}, {true, "web/static", "/files/shop/web/static"}, {true, "/srv", "/srv"}} {
 		a, n := still(t)
 		table := &folderTable{notes: n}
-		a.cfg.Runner, a.opt, a.cfg.Folders = table, findOptional(table, nil), foldersForTest
+		a.cfg.Runner, a.cfg.Folders = table, foldersForTest
 		program := tree.Program{
 			Argv: []string{"./api", "$(FILES)/conf", "$(VOLUME_MY_DATA)"}, Dir: tt.dir, ExpandEnv: tt.expandEnv, Writes: &tree.Only{List: []string{"/tmp"}},
 			Files: []tree.Files{{Digest: "d"}}, Volumes: []tree.Volume{{Name: "my-data", Generation: 3, Opened: 4}},
@@ -120,7 +120,7 @@ func TestCheckProgram(t *testing.T) {
 func TestStartOnSharedVolumeWaitsForRunWithoutOrder(t *testing.T) {
 	a, n := still(t)
 	table := &folderTable{notes: n}
-	a.cfg.Runner, a.opt, a.cfg.Folders = table, findOptional(table, nil), foldersForTest
+	a.cfg.Runner, a.cfg.Folders = table, foldersForTest
 	program := &tree.Program{Argv: []string{"db"}, Volumes: []tree.Volume{{Name: "data", Shared: true}}}
 	old, renamed := tree.Ref{Path: "shop/db", Epoch: 7}, tree.Ref{Path: "shop/sql", Epoch: 8}
 	for _, ref := range []tree.Ref{old, renamed} {

@@ -1,23 +1,9 @@
 package agent
 
 import (
-	"time"
-
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
 )
-
-// HookRunner is a process table that runs hooks and watches files.
-type HookRunner interface {
-	// Hurry announces that a process which is being stopped will be killed when left has passed.
-	Hurry(ref tree.Ref, left time.Duration)
-	// ReloadFiles answers runner.Changed with a reload.
-	ReloadFiles(ref tree.Ref)
-}
-
-func (a adapter) Hurry(ref tree.Ref, left time.Duration) { a.r.Hurry(Key(ref), left) }
-
-func (a adapter) ReloadFiles(ref tree.Ref) { a.r.ReloadFiles(Key(ref)) }
 
 // runnerHooksOf translates the hooks of a program for the runner. It returns nil if the program has
 // none.
@@ -43,9 +29,7 @@ func runnerHooksOf(p *tree.Program) *runner.Hooks {
 
 // limitHooksToLease tells the process table how much of the lease is left for the stop hooks of a life.
 func (a *Agent) limitHooksToLease(ref tree.Ref) {
-	if a.opt.hookRunner != nil {
-		a.opt.hookRunner.Hurry(ref, a.lease.from+a.cfg.Lease.Fence-a.cfg.Clock())
-	}
+	a.cfg.Runner.Hurry(ref, a.lease.from+a.cfg.Lease.Fence-a.cfg.Clock())
 }
 
 // onFilesChanged reloads a life, or asks the leader to restart it. If neither is possible now, the
@@ -53,9 +37,9 @@ func (a *Agent) limitHooksToLease(ref tree.Ref) {
 func (a *Agent) onFilesChanged(e *entry, l *life, which string) {
 	switch o := e.findOrder(l.epoch); {
 	case o == nil || l.stopping:
-	case o.reloads && a.opt.hookRunner != nil:
+	case o.reloads:
 		a.log.Info("reloading", "path", e.path, "why", which)
-		a.opt.hookRunner.ReloadFiles(tree.Ref{Path: e.path, Epoch: l.epoch})
+		a.cfg.Runner.ReloadFiles(tree.Ref{Path: e.path, Epoch: l.epoch})
 	case a.hasSettledSession() && !a.out.isFull():
 		a.out.add(tree.ChildEvent{
 			Path: e.path, Epoch: l.epoch, Type: tree.EventAsked, PID: l.pid, Restarts: l.local.count, Word: tree.VerdictRestart, Because: sanitizeText(which),

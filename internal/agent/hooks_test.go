@@ -40,7 +40,7 @@ func (h *hookTable) ReloadFiles(tree.Ref) { h.reloads++ }
 func TestHooksWithoutLeader(t *testing.T) {
 	a, n := still(t)
 	table, now := &hookTable{notes: n}, time.Hour
-	a.cfg.Runner, a.opt, a.ses = table, findOptional(table, nil), nil
+	a.cfg.Runner, a.ses = table, nil
 	a.cfg.Lease, a.cfg.Clock = Lease{Renew: time.Second, Soft: 3 * time.Second, Fence: 5 * time.Second}, func() time.Duration { return now }
 	a.onLeaseGranted(now)
 	ref := tree.Ref{Path: "shop/api", Epoch: 7}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/tree"
 )
@@ -25,14 +26,23 @@ type Ports interface {
 	// Open returns the values of Program.Variables for a new process, and its Launch.Listens and
 	// Launch.Memo. token is zero unless the process is exclusive. An error is the fault of this node.
 	Open(ref tree.Ref, p *tree.Program, token fence.Token) (v tree.Variables, listens []sockets.Port, memo string, err error)
+	// Variables returns the values that Open has returned, for a process that is running. The caller may add to them.
+	Variables(ref tree.Ref, p *tree.Program) (tree.Variables, error)
 	// Up reports that the process is up. Close reports that it has exited.
 	Up(tree.Ref)
 	Close(tree.Ref)
 	// Shut lets no more connections reach the process. It calls stop, from any goroutine, once stopping
 	// the process loses no connection.
 	Shut(ref tree.Ref, stop func())
+	// EndDrain calls the stop functions that were passed to Shut now, even if connections are still in use.
+	EndDrain(tree.Ref)
 	// Hold sets the deadline for exclusive processes, like Processes.Hold.
 	Hold(until time.Duration)
+
+	// Services returns the addresses at which containers reach other children.
+	Services() netns.Services
+	// PrepareContainer asks for the names and addresses that a container needs. It returns false while they are on their way.
+	PrepareContainer(path string, c *tree.Container) (isReady bool)
 }
 
 // noPorts is Ports for a node without a relay.
@@ -45,7 +55,15 @@ func (noPorts) MayStart(*tree.Program) bool  { return true }
 func (noPorts) Up(tree.Ref)                  {}
 func (noPorts) Close(tree.Ref)               {}
 func (noPorts) Shut(_ tree.Ref, stop func()) { stop() }
+func (noPorts) EndDrain(tree.Ref)            {}
 func (noPorts) Hold(time.Duration)           {}
+func (noPorts) Services() netns.Services     { return nil }
+
+func (noPorts) PrepareContainer(string, *tree.Container) bool { return true }
+
+func (noPorts) Variables(tree.Ref, *tree.Program) (tree.Variables, error) {
+	return make(tree.Variables), nil
+}
 
 func (noPorts) Open(tree.Ref, *tree.Program, fence.Token) (tree.Variables, []sockets.Port, string, error) {
 	return nil, nil, "", nil
@@ -55,8 +73,8 @@ func (noPorts) Open(tree.Ref, *tree.Program, fence.Token) (tree.Variables, []soc
 // again when that may have changed.
 func (a *Agent) mustWaitForPorts(path string, o *order) bool {
 	waits := o.program != nil && !a.cfg.Ports.MayStart(o.program)
-	if o.program != nil && o.program.Container != nil && a.opt.serviceLister != nil {
-		waits = !a.opt.serviceLister.PrepareContainer(path, o.program.Container) || waits
+	if o.program != nil && o.program.Container != nil {
+		waits = !a.cfg.Ports.PrepareContainer(path, o.program.Container) || waits
 	}
 	a.portsAwaited = a.portsAwaited || waits
 	return waits
@@ -108,13 +126,10 @@ func (a *Agent) drainAndStop(ref tree.Ref, l *life, act action) {
 
 // endExclusiveDrains stops the exclusive lives that still wait for their connections, because the lease has expired.
 func (a *Agent) endExclusiveDrains() {
-	if a.opt.drainEnder == nil {
-		return
-	}
 	for _, path := range slices.Sorted(maps.Keys(a.table.children)) {
 		for _, l := range a.table.children[path].lives {
 			if l.exclusive && l.phase != ended {
-				a.opt.drainEnder.EndDrain(tree.Ref{Path: path, Epoch: l.epoch})
+				a.cfg.Ports.EndDrain(tree.Ref{Path: path, Epoch: l.epoch})
 			}
 		}
 	}

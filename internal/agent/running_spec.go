@@ -64,12 +64,9 @@ func (a *Agent) buildRunningSpec(ref tree.Ref) (runner.Spec, error) {
 }
 
 func (a *Agent) buildSpecForCommand(ref tree.Ref, o *order) (runner.Spec, error) {
-	values := make(tree.Variables)
-	var err error
-	if a.opt.portVariables != nil {
-		if values, err = a.opt.portVariables.Variables(ref, o.program); err != nil {
-			return runner.Spec{}, err
-		}
+	values, err := a.cfg.Ports.Variables(ref, o.program)
+	if err != nil {
+		return runner.Spec{}, err
 	}
 	if o.program.Container != nil {
 		addMissingPortVariables(values, o.program)

@@ -23,7 +23,7 @@ func (f *follower) Retain(wanted func(string) bool) { f.retained = wanted("shop/
 func TestOrdersReachWhatRuns(t *testing.T) {
 	a, n := still(t)
 	f := &follower{notes: n}
-	a.opt = findOptional(f, nil)
+	a.cfg.Runner = f
 	index := uint64(0)
 	tell := func(orders ...link.Order) {
 		index++
@@ -48,7 +48,7 @@ func TestOrdersReachWhatRuns(t *testing.T) {
 // pauseRecorder notes whether a process is paused.
 type pauseRecorder struct {
 	*notes
-	isPaused bool
+	isPaused, hasStarted bool
 }
 
 func (r *pauseRecorder) Start(l Launch) error {
@@ -56,7 +56,12 @@ func (r *pauseRecorder) Start(l Launch) error {
 	return nil
 }
 
-func (r *pauseRecorder) SetPaused(_ tree.Ref, paused bool) { r.isPaused = paused }
+// SetPaused ignores the first order, which must reach the process through Start.
+func (r *pauseRecorder) SetPaused(_ tree.Ref, paused bool) {
+	if r.hasStarted {
+		r.isPaused = paused
+	}
+}
 
 func TestPauseReachesAProcessAtItsStartAndLater(t *testing.T) {
 	a, n := still(t)
@@ -68,6 +73,6 @@ func TestPauseReachesAProcessAtItsStartAndLater(t *testing.T) {
 		if a.reconcile(); r.isPaused != paused {
 			t.Errorf("order %d: paused is %v", i, r.isPaused)
 		}
-		a.opt = findOptional(r, nil) // only now, so that the first order can reach the process only through Start
+		r.hasStarted = true
 	}
 }

@@ -15,14 +15,6 @@ import (
 // whose secrets have not arrived waits for them; the leader sends the order again once it can decrypt
 // them.
 
-// Renewer is a process table that can give a running process new secrets. With other tables, the process
-// gets new secrets when it starts again.
-type Renewer interface {
-	// Renew gives the process the files of l.Secrets. If any file has changed, it also sends the signal
-	// l.Program.OnSecret.
-	Renew(l Launch)
-}
-
 // storeSecrets stores the secrets of a message in the orders that use them.
 func (t *table) storeSecrets(d *link.Down) {
 	values := make(map[string][]byte, len(d.Secrets))
@@ -72,7 +64,5 @@ func (o *order) secretsFor(p *tree.Program) (s runner.Secrets) {
 // renewSecrets gives a running life the current secrets.
 func (a *Agent) renewSecrets(ref tree.Ref, o *order) {
 	o.hasNewSecrets = false
-	if a.opt.renewer != nil {
-		a.opt.renewer.Renew(Launch{Ref: ref, Program: o.program, Secrets: o.secretsFor(o.program)})
-	}
+	a.cfg.Runner.Renew(Launch{Ref: ref, Program: o.program, Secrets: o.secretsFor(o.program)})
 }

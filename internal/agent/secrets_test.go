@@ -30,7 +30,7 @@ func (c *confidant) Renew(l Launch) {
 func TestSecretsComeWithTheOrder(t *testing.T) {
 	a, n := still(t)
 	c := &confidant{notes: n}
-	a.cfg.Runner, a.opt = c, findOptional(c, nil)
+	a.cfg.Runner = c
 	ref := tree.Ref{Path: "shop/api", Epoch: 7}
 	order := link.Order{Ref: ref, Action: tree.Run, Program: &tree.Program{
 		Argv: []string{"x"}, Secrets: map[string]string{"db": "shop/db"}, SecretEnv: map[string]string{"KEY": "shop/key", "SELFWARE_NODE": "shop/db"}, OnSecret: "SIGHUP",

@@ -68,7 +68,23 @@ type Network interface {
 	// Queued reports whether a port of this machine has connections or data that its program has not
 	// taken yet.
 	Queued(port sockets.Port) bool
+	// ListensOnlyOnIPv6 reports whether a port has a listener on ::1, and none that 127.0.0.1 reaches.
+	ListensOnlyOnIPv6(port sockets.Port) bool
+
+	// SetRouter opens the router with this ID, and closes the previous router. Both arguments are empty if there is none.
+	SetRouter(id, link string) error
+	// DialContainer connects to the port of a container, which sees the address of the client.
+	DialContainer(ctx context.Context, port sockets.Port, client netip.Addr) (net.Conn, error)
+
+	// ListenUnix creates a socket to which every account can connect. Closing the listener removes it.
+	ListenUnix(folder, name string) (net.Listener, error)
+	// PublishSockets makes new folders visible, in place of the folders of an earlier relay. So a client finds all sockets
+	// at any moment of an upgrade.
+	PublishSockets() error
 }
+
+// RouterGroup, followed by the ID of a router, is the group of the sockets that a Network binds in that router.
+const RouterGroup = "router "
 
 // Origin says where a connection comes from. A program on the machine sees another address for each value.
 type Origin int

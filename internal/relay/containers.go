@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nameserver"
-	"github.com/selfware/selfware/internal/network/relayext"
 )
 
 // This file has what the relay does only for containers: it follows the node's router, runs the name server there, and keeps
@@ -61,8 +60,8 @@ func (r *relay) setContainerView(view *netmap.RelayView) (needsOtherSockets bool
 	}
 	s.names.SetDirectory(&view.Directory)
 	group := ""
-	if network, can := r.cfg.Network.(relayext.RouterNetwork); can && network.SetRouter(view.RouterID, view.RouterLink) == nil && view.RouterID != "" {
-		group = relayext.RouterGroup + view.RouterID
+	if r.cfg.Network.SetRouter(view.RouterID, view.RouterLink) == nil && view.RouterID != "" {
+		group = RouterGroup + view.RouterID
 	}
 	if group != s.routerGroup {
 		r.closeNameServer()

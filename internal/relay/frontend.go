@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -21,7 +20,7 @@ type binding struct {
 	group   string
 }
 
-func (b binding) isInRouter() bool { return strings.HasPrefix(b.group, relayext.RouterGroup) }
+func (b binding) isInRouter() bool { return strings.HasPrefix(b.group, RouterGroup) }
 
 // frontend is a socket to which clients connect. It is guarded by relay.mu.
 type frontend struct {
@@ -42,7 +41,7 @@ type frontend struct {
 // serviceAddressOf returns the address at which containers reach a. It returns false if there is none. The caller holds
 // mu.
 func (r *relay) serviceAddressOf(a *link.Address) (netip.AddrPort, bool) {
-	if r.services == nil || !relayext.HasServiceAddress(a) {
+	if r.services == nil || !a.HasServiceAddress() {
 		return netip.AddrPort{}, false
 	}
 	ip, has := r.services.ByPath[a.Path]

@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/network/relayext"
 )
 
 func TestSocketsForContainersOnTheMachine(t *testing.T) {
@@ -52,7 +51,7 @@ func TestSocketsForContainersOnTheMachine(t *testing.T) {
 func TestPortOfAContainerTakesNothingFromTheMachine(t *testing.T) {
 	a := link.Address{Path: "shop/web", Inside: 7402}
 	r := &relay{node: &Node{Cluster: "c"}, services: &Services{ByPath: map[string]netip.Addr{"shop/web": netip.MustParseAddr("198.18.0.2")}}}
-	r.containers = containerService{view: &netmap.RelayView{MachineTrees: []string{"other"}}, routerGroup: relayext.RouterGroup + "a"}
+	r.containers = containerService{view: &netmap.RelayView{MachineTrees: []string{"other"}}, routerGroup: RouterGroup + "a"}
 	all := r.frontendsOf(&address{Address: a}, nil)
 	if len(all) != 1 || !all[0].isInRouter() || all[0].addr.String() != "198.18.0.2:7402" {
 		t.Errorf("the sockets are %+v", all)

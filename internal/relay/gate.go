@@ -12,7 +12,6 @@ import (
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/base/proxyproto"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/tree"
@@ -267,8 +266,8 @@ func originOf(q question, port tree.Port) Origin {
 }
 
 func (r *relay) dialProgram(ctx context.Context, port sockets.Port, q question, origin Origin) (net.Conn, error) {
-	if network, can := r.cfg.Network.(relayext.RouterNetwork); can && port.Netns != "" {
-		return network.DialContainer(ctx, port, r.clientAddressOf(q))
+	if port.Netns != "" {
+		return r.cfg.Network.DialContainer(ctx, port, r.clientAddressOf(q))
 	}
 	return r.cfg.Network.DialProgram(ctx, port, origin)
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/tree"
 )
@@ -16,21 +15,20 @@ import (
 // startWatchingListeners starts watchListeners when a run with a published port is up for the first time.
 // The caller holds mu.
 func (r *relay) startWatchingListeners(x *run) {
-	network, can := r.cfg.Network.(relayext.ListenerInspector)
-	if !can || !x.Up || x.watched || x.Netns != "" {
+	if !x.Up || x.watched || x.Netns != "" {
 		return
 	}
 	x.watched = true
 	published := Run{Ports: slices.DeleteFunc(slices.Clone(x.Ports), func(p tree.Port) bool { return p.Publish == 0 })}
 	if len(published.Ports) > 0 {
-		r.wg.Go(func() { r.watchListeners(x, network, published.Listens()) })
+		r.wg.Go(func() { r.watchListeners(x, published.Listens()) })
 	}
 }
 
 // watchListeners keeps x.onlyIPv6 up to date, until it is empty or the run has ended.
-func (r *relay) watchListeners(x *run, network relayext.ListenerInspector, ports []sockets.Port) {
+func (r *relay) watchListeners(x *run, ports []sockets.Port) {
 	for {
-		ports = slices.DeleteFunc(slices.Clone(ports), func(p sockets.Port) bool { return !network.ListensOnlyOnIPv6(p) })
+		ports = slices.DeleteFunc(slices.Clone(ports), func(p sockets.Port) bool { return !r.cfg.Network.ListensOnlyOnIPv6(p) })
 		r.mu.Lock()
 		if len(ports) != len(x.onlyIPv6) {
 			r.reportChanged.fire()

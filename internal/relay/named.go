@@ -12,7 +12,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/network/relayext"
 )
 
 // This file serves the instances of named pools. Each instance has an address for each port of its pool, whose route has no
@@ -63,14 +62,7 @@ func (r *relay) updateNamed(u *Update) {
 	for instance, now := range changed { // order-free: instances share no socket
 		r.setNamedInstance(instance, now)
 	}
-	_ = r.publishSockets() // maintainNamed tries again, and reports a failure
-}
-
-func (r *relay) publishSockets() error {
-	if network, can := r.cfg.Network.(relayext.SocketNetwork); can {
-		return network.PublishSockets()
-	}
-	return nil
+	_ = r.cfg.Network.PublishSockets() // maintainNamed tries again, and reports a failure
 }
 
 // setNamedInstance adds or changes an instance, or removes it if now is nil. The caller holds mu.
@@ -114,12 +106,12 @@ func (r *relay) namedFrontendsOf(a *address) (all []*frontend) {
 		return nil
 	}
 	layout, folder := &r.named.layout, netmap.SocketFolder(&a.Address.Address)
-	if network, can := r.cfg.Network.(relayext.SocketNetwork); can && layout.socketDir != "" && folder != "" {
-		socket := unixSocket{network, filepath.Join(layout.socketDir, folder), path.Base(a.Path)}
+	if layout.socketDir != "" && folder != "" {
+		socket := unixSocket{r.cfg.Network, filepath.Join(layout.socketDir, folder), path.Base(a.Path)}
 		at, _ := netip.ParseAddrPort(a.HostPort())
 		all = append(all, &frontend{binding: binding{"tcp", at, socket.folder}, socket: socket})
 	}
-	if layout.routerGroup == "" || !relayext.HasServiceAddress(&a.Address) {
+	if layout.routerGroup == "" || !a.HasServiceAddress() {
 		return all
 	}
 	for _, network := range a.Protocol.Networks() {
@@ -131,7 +123,7 @@ func (r *relay) namedFrontendsOf(a *address) (all []*frontend) {
 
 // unixSocket is a Socket that exists only while it listens.
 type unixSocket struct {
-	network      relayext.SocketNetwork
+	network      Network
 	folder, name string
 }
 
@@ -149,7 +141,7 @@ func (unixSocket) Close() error { return nil }
 func (r *relay) maintainNamed() {
 	s := &r.named
 	var faults []Fault
-	unpublished := r.publishSockets()
+	unpublished := r.cfg.Network.PublishSockets()
 	for _, instance := range s.instances { // order-free: sorted below
 		for _, f := range instance.frontends {
 			r.reconcileFrontend(f)

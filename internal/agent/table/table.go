@@ -80,11 +80,6 @@ type Table struct {
 	idle          chan struct{} // closed once the table is closed and lives is empty
 }
 
-var (
-	_ agent.Pauser     = (*Table)(nil)
-	_ agent.StopSetter = (*Table)(nil)
-)
-
 // New returns an empty table.
 func New(c Config) (*Table, error) {
 	if err := c.Validate(); err != nil {
@@ -199,7 +194,7 @@ func (t *Table) Stop(ref tree.Ref, reason string) {
 	}
 }
 
-// SetStop implements agent.StopSetter.
+// SetStop implements agent.Processes.
 func (t *Table) SetStop(ref tree.Ref, p *tree.Program) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -208,7 +203,7 @@ func (t *Table) SetStop(ref tree.Ref, p *tree.Program) {
 	}
 }
 
-// SetPaused implements agent.Pauser.
+// SetPaused implements agent.Processes.
 func (t *Table) SetPaused(ref tree.Ref, paused bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -1,9 +1,7 @@
 package claim
 
 import (
-	"os"
 	"slices"
-	"time"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -93,27 +91,4 @@ type Obstacle struct {
 	Outcome Outcome
 	// Reason is for people, such as "fetching its files: 40 of 100 MB".
 	Reason string
-}
-
-// Store is what the runner needs of the node's store. Its methods may block on the disk, and are called concurrently.
-type Store interface {
-	// CheckFolders returns nil if the files are complete and each volume is the ordered copy. waited is how long the
-	// start has waited so far.
-	CheckFolders(f *Folders, waited time.Duration) *Obstacle
-	// ChangeOwner gives a volume to a user, unless it belongs to that user already. For a shared volume, v.Writers decides.
-	ChangeOwner(v Volume, uid, gid int) error
-	// NoteUse says that a child is starting on the volumes at paths, or has exited. It never blocks.
-	NoteUse(paths []string)
-}
-
-// ContainerStore is a Store on which containers can run.
-type ContainerStore interface {
-	Store
-	// CheckImages returns an error if the store cannot keep images with their owners.
-	CheckImages() error
-	// ContainersDir returns the folder for the files that containers write outside their volumes. It may not exist yet.
-	ContainersDir() string
-	// PrepareForContainer gives a volume to a container's user. If the volume is new, it first gets a copy of the folder
-	// content, unless that is nil. For a shared volume, v.Writers decides who gets it.
-	PrepareForContainer(v Volume, content *os.File, uid, gid int) error
 }

@@ -1,21 +1,10 @@
 package claim
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"path/filepath"
 )
-
-// WorkFolderStore is a Store that can give a program writable paths inside its shipped files.
-type WorkFolderStore interface {
-	// PrepareWorkFolder creates f.ProgramFolder, and gives its scratch folders to a user. With keep, it leaves a work
-	// folder that exists. It also copies shipped content into the volumes that have no files.
-	PrepareWorkFolder(ctx context.Context, f *Folders, keep bool, uid, gid int) error
-	// RemoveUnusedWorkFolders removes all work folders but those of some children. children returns their paths. A child
-	// must be listed there before PrepareWorkFolder is called for it.
-	RemoveUnusedWorkFolders(children func() []string) error
-}
 
 // WorkFolderName returns the name of a child's folder in Folders.WorkDir. The path of a child may be too long for that.
 func WorkFolderName(child string) string {

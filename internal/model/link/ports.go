@@ -30,6 +30,9 @@ type Address struct {
 	ClosesListen bool `cbor:"closes_listen,omitempty"`
 }
 
+// HasServiceAddress reports whether containers reach the port through the relay.
+func (a *Address) HasServiceAddress() bool { return a.At != 0 || a.Inside != 0 && !a.Lingering }
+
 // Addresses lists all addresses of a cluster. Equal lists have the same Sum. The Sum of an empty list is
 // empty.
 type Addresses struct {

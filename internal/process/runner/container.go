@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/network/nodenet"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
@@ -89,12 +88,11 @@ func (c *containers) startDiskWork(work func()) {
 
 // findContainerPlace returns the folders for the bundles of this node.
 func (r *Runner) findContainerPlace() (oci.Place, error) {
-	store, can := r.cfg.Store.(claim.ContainerStore)
-	if !can || r.keeper.cgroups == "" {
+	if r.cfg.Store == nil || r.keeper.cgroups == "" {
 		return oci.Place{}, errors.New("this node cannot run images")
 	}
 	memory, err := r.MemoryDir()
-	return oci.Place{Memory: filepath.Join(memory, "containers"), Disk: store.ContainersDir(), Cgroups: r.keeper.cgroups}, err
+	return oci.Place{Memory: filepath.Join(memory, "containers"), Disk: r.cfg.Store.ContainersDir(), Cgroups: r.keeper.cgroups}, err
 }
 
 // NetworkOf returns the value of sockets.Port.Netns for the ports of a container with this key. It is valid before the
@@ -297,8 +295,7 @@ func (r *Runner) removeUnusedContainers() {
 
 // usedContainerPlace returns false if the node has never run a container.
 func (r *Runner) usedContainerPlace() (_ oci.Place, used bool) {
-	store, can := r.cfg.Store.(claim.ContainerStore)
-	if !can || isMissing(store.ContainersDir()) {
+	if r.cfg.Store == nil || isMissing(r.cfg.Store.ContainersDir()) {
 		return oci.Place{}, false
 	}
 	place, err := r.containers.place()

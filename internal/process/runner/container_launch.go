@@ -34,16 +34,15 @@ type containerLaunch struct {
 // findContainerTools returns the path of the container runtime, or an error that says what this node lacks to run images.
 func (r *Runner) findContainerTools() (runtime string, err error) {
 	runtime, err = oci.FindRuntime()
-	store, hasStore := r.cfg.Store.(claim.ContainerStore)
 	switch {
 	case err != nil:
-	case !hasStore || !helperAvailable.Load():
+	case r.cfg.Store == nil || !helperAvailable.Load():
 		err = errors.New("it is not a complete node")
 	case r.keeper.cgroups == "" || !canForkIntoCgroup():
 		err = errors.New("it cannot create cgroups, which needs Linux 5.14 with cgroup v2")
 	}
 	if err == nil {
-		err = store.CheckImages()
+		err = r.cfg.Store.CheckImages()
 	}
 	if err != nil {
 		return "", fmt.Errorf("this node cannot run images: %w", err)
@@ -209,7 +208,7 @@ func (r *Runner) prepareVolumesForContainer(s *Spec, volumes []claim.Volume, l *
 		if i := slices.IndexFunc(s.Container.Mounts, isMountOfVolume); i >= 0 {
 			content = l.container.image.OpenFolder(s.Container.Mounts[i].Path)
 		}
-		err := r.cfg.Store.(claim.ContainerStore).PrepareForContainer(v, content, int(l.cred.Uid), int(l.cred.Gid))
+		err := r.cfg.Store.PrepareForContainer(v, content, int(l.cred.Uid), int(l.cred.Gid))
 		content.Close() // it may be nil
 		if err != nil {
 			return fmt.Errorf("cannot start: cannot prepare volume %s: %w", v.Name, err)

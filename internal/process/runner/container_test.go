@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -34,6 +35,15 @@ func (imageStore) NoteUse([]string)                                           {}
 func (imageStore) ChangeOwner(claim.Volume, int, int) error                   { return errors.New("not for containers") }
 func (imageStore) CheckImages() error                                         { return nil }
 func (s imageStore) ContainersDir() string                                    { return filepath.Join(s.dir, "containers") }
+
+func (imageStore) RecordUser(claim.Volume, int) error            { return nil }
+func (imageStore) SaveSockets(string) error                      { return nil }
+func (imageStore) RestoreSockets(string) error                   { return nil }
+func (imageStore) RemoveUnusedWorkFolders(func() []string) error { return nil }
+
+func (imageStore) PrepareWorkFolder(context.Context, *claim.Folders, bool, int, int) error {
+	return errors.New("not for containers")
+}
 
 func (imageStore) PrepareForContainer(v claim.Volume, content *os.File, uid, gid int) error {
 	return volume.PrepareForContainer(v.Path, volume.Use{UID: uid, GID: gid, Content: content})

@@ -15,6 +15,8 @@ import (
 
 // fakeStore has volumes that are nothing but a seal.
 type fakeStore struct {
+	imageStore
+
 	mu       sync.Mutex
 	obstacle *claim.Obstacle
 	sealed   map[string]uint64 // by the name of the volume
@@ -24,8 +26,11 @@ type fakeStore struct {
 	onCheck, onChangeOwner func()
 }
 
-func newFakeStore() *fakeStore {
-	return &fakeStore{sealed: make(map[string]uint64), owners: make(map[string]int), onCheck: func() {}, onChangeOwner: func() {}}
+func newFakeStore(t testing.TB) *fakeStore {
+	return &fakeStore{
+		imageStore: imageStore{t.TempDir()}, sealed: make(map[string]uint64), owners: make(map[string]int),
+		onCheck: func() {}, onChangeOwner: func() {},
+	}
 }
 
 func (s *fakeStore) update(change func()) {
@@ -45,8 +50,6 @@ func (s *fakeStore) CheckFolders(f *claim.Folders, _ time.Duration) *claim.Obsta
 	}
 	return s.obstacle
 }
-
-func (s *fakeStore) NoteUse([]string) {}
 
 func (s *fakeStore) ChangeOwner(v claim.Volume, uid, _ int) error {
 	s.onChangeOwner()
@@ -82,7 +85,7 @@ func (g *rig) expectInUse(want ...string) {
 }
 
 func TestStartWaitsForItsFiles(t *testing.T) {
-	store, files := newFakeStore(), t.TempDir()
+	store, files := newFakeStore(t), t.TempDir()
 	store.obstacle = &claim.Obstacle{Reason: "fetching\x1b its files"}
 	g := newRig(t, Config{Store: store})
 	g.start(Spec{Argv: sleepsLong, Dir: files, Folders: &claim.Folders{Files: files}})
@@ -102,7 +105,7 @@ func TestStartWaitsForItsFiles(t *testing.T) {
 }
 
 func TestObstaclesThatEndAStart(t *testing.T) {
-	store := newFakeStore()
+	store := newFakeStore(t)
 	g := newRig(t, Config{Store: store})
 	files := filepath.Join(t.TempDir(), "files")
 	for outcome, unfit := range map[claim.Outcome]bool{claim.Unfit: true, claim.Fail: false} {
@@ -129,7 +132,7 @@ func TestObstaclesThatEndAStart(t *testing.T) {
 }
 
 func TestTwoStartsNeverShareAVolume(t *testing.T) {
-	g := newRig(t, Config{Store: newFakeStore()})
+	g := newRig(t, Config{Store: newFakeStore(t)})
 	g.start(Spec{Key: "first", Argv: sleepsLong, Folders: volumesNamed(1, "b")})
 	g.wait("first", Up)
 	g.start(Spec{Key: "ab", Argv: []string{"true"}, Folders: volumesNamed(1, "a", "b")})
@@ -145,7 +148,7 @@ func TestTwoStartsNeverShareAVolume(t *testing.T) {
 }
 
 func TestSealedVolumeOpensWithANewOrder(t *testing.T) {
-	store := newFakeStore()
+	store := newFakeStore(t)
 	// The seal arrives just after the first check, when the start has not listed the volume yet.
 	store.onCheck = sync.OnceFunc(func() { store.update(func() { store.sealed["db"] = 7 }) })
 	g := newRig(t, Config{Store: store})
@@ -164,7 +167,7 @@ func TestSealedVolumeOpensWithANewOrder(t *testing.T) {
 }
 
 func TestVolumeStaysInUseWhileItsOwnerChanges(t *testing.T) {
-	store, finish := newFakeStore(), make(chan struct{})
+	store, finish := newFakeStore(t), make(chan struct{})
 	store.onChangeOwner = func() { <-finish }
 	g := newRig(t, Config{Store: store})
 	g.start(Spec{Argv: sleepsLong, Folders: volumesNamed(1, "db")})
@@ -183,7 +186,7 @@ func TestVolumeStaysInUseWhileItsOwnerChanges(t *testing.T) {
 
 // The runner is replaced during before_start, while the program runs, and during after_stop.
 func TestFoldersStayInUseAcrossRunners(t *testing.T) {
-	s, h, store := newStage(t), newHeirs(t, 4), newFakeStore()
+	s, h, store := newStage(t), newHeirs(t, 4), newFakeStore(t)
 	next := func() *rig {
 		r := h.attach()
 		r.cfg.Store = store
@@ -230,7 +233,7 @@ func TestStoreBehindAClosedFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	folders := &claim.Folders{Volumes: []claim.Volume{{Name: "db", Path: filepath.Join(private, "db"), Opened: 1}}}
-	g := newRig(t, Config{Store: newFakeStore()})
+	g := newRig(t, Config{Store: newFakeStore(t)})
 	spec := Spec{Argv: sleepsLong, User: "12345", Folders: folders}
 	g.start(spec)
 	e := g.wait("c", Failed)

@@ -54,7 +54,7 @@ func (g *rig) expectGrowth(size func() int64) {
 }
 
 func TestFreezeStopsAllProcessesAndHealthChecks(t *testing.T) {
-	g, server, clock := newRig(t, Config{Store: newFakeStore()}), newPatient(t), newPatient(t)
+	g, server, clock := newRig(t, Config{Store: newFakeStore(t)}), newPatient(t), newPatient(t)
 	size, _ := g.startWriter(Spec{Liveness: &Liveness{HTTP: server.URL, Interval: probeOften, Timeout: patience, FailureThreshold: 1}})
 	g.start(Spec{Key: "other", Argv: sleepsLong, Liveness: &Liveness{HTTP: clock.URL, Interval: probeOften, Timeout: patience}})
 	thaw := g.freeze(time.Hour)
@@ -80,7 +80,7 @@ func TestFreezeStopsAllProcessesAndHealthChecks(t *testing.T) {
 }
 
 func TestFreezeDelaysNoStopAndNoStart(t *testing.T) {
-	g := newRig(t, Config{Store: newFakeStore()})
+	g := newRig(t, Config{Store: newFakeStore(t)})
 	g.startWriter(Spec{Grace: time.Hour})
 	thaw := g.freeze(time.Hour)
 	g.Stop("c", "test")
@@ -95,7 +95,7 @@ func TestFreezeDelaysNoStopAndNoStart(t *testing.T) {
 }
 
 func TestChildThatStartsIsNotFrozen(t *testing.T) {
-	g := newRig(t, Config{Store: newFakeStore()})
+	g := newRig(t, Config{Store: newFakeStore(t)})
 	if g.CheckCanFreeze() != nil {
 		t.Skip("needs cgroup v2")
 	}
@@ -110,7 +110,7 @@ func TestChildThatStartsIsNotFrozen(t *testing.T) {
 
 func TestKeeperThawsWithoutItsAgent(t *testing.T) {
 	h := newHeirs(t, 2)
-	h.store = newFakeStore()
+	h.store = newFakeStore(t)
 	g := h.next()
 	size, cgroup := g.startWriter(Spec{})
 	f, err := g.beginFreeze(frozenVolume, 100*time.Millisecond)
@@ -130,7 +130,7 @@ func TestKeeperThawsWithoutItsAgent(t *testing.T) {
 }
 
 func TestExpiredLeaseKillsAFrozenChild(t *testing.T) {
-	g := newRig(t, Config{Store: newFakeStore()})
+	g := newRig(t, Config{Store: newFakeStore(t)})
 	g.Hold(BootTime() + time.Hour)
 	g.startWriter(Spec{Exclusive: true})
 	thaw := g.freeze(time.Hour)
@@ -141,7 +141,7 @@ func TestExpiredLeaseKillsAFrozenChild(t *testing.T) {
 }
 
 func TestNodeWithoutCgroupsRefusesToFreeze(t *testing.T) {
-	h := &heirs{T: t, dir: t.TempDir(), store: newFakeStore()}
+	h := &heirs{T: t, dir: t.TempDir(), store: newFakeStore(t)}
 	h.keeper, h.conns = keepertest.Start(t, h.dir, 1, keepertest.Options{GroupsOnly: true})
 	g := h.next()
 	g.start(Spec{Argv: sleepsLong, Folders: volumesNamed(1, "a")})

@@ -20,7 +20,7 @@ func TestRootCannotChangeItsShippedFiles(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(files, "app.db"), []byte("shipped"), 0o444); err != nil {
 		t.Fatal(err)
 	}
-	g := newRig(t, Config{Store: newFakeStore()})
+	g := newRig(t, Config{Store: newFakeStore(t)})
 	script := `exec 2>&1; echo x >>app.db; mkdir "$0/cache"; touch "$1/allowed"; cat app.db`
 	out := g.run(Spec{Argv: []string{"sh", "-c", script, files, elsewhere}, Dir: files, Folders: &claim.Folders{Files: files}})
 	if strings.Count(out, "Read-only file system") != 2 || !strings.HasSuffix(strings.TrimSpace(out), "shipped") {

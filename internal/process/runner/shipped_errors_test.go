@@ -8,7 +8,7 @@ import (
 )
 
 func TestStartErrorsPointToTheSourceOfShippedFiles(t *testing.T) {
-	g, files := newRig(t, Config{Store: newFakeStore()}), t.TempDir()
+	g, files := newRig(t, Config{Store: newFakeStore(t)}), t.TempDir()
 	writeProgram(t, files+"/plain", "#!/bin/sh\n", 0o444)
 	writeProgram(t, files+"/script", "#!./plain\n", 0o555)
 	for _, tt := range []struct {

@@ -46,11 +46,10 @@ func maybeRunTrialProgram() {
 // trialFolders returns the two places for the files of a trial: inside the store, and beside it. It returns nil if the
 // node cannot run images.
 func (r *Runner) trialFolders() []string {
-	store, can := r.cfg.Store.(claim.ContainerStore)
-	if !can {
+	if r.cfg.Store == nil {
 		return nil
 	}
-	dir := filepath.Dir(store.ContainersDir())
+	dir := filepath.Dir(r.cfg.Store.ContainersDir())
 	beside := dir
 	for isMissing(filepath.Dir(beside)) && beside != filepath.Dir(beside) { // the store will create the folders above it too
 		beside = filepath.Dir(beside)

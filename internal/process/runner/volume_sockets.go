@@ -49,13 +49,13 @@ func (r *Runner) volumesOfOtherInstances(p *proc) (paths []string) {
 
 // updateSockets calls a method of the store for each volume, and reports whether all calls have succeeded. It may block on
 // the disk.
-func (r *Runner) updateSockets(method func(claim.SocketStore, string) error, volumes []string) bool {
-	store, ok := r.cfg.Store.(claim.SocketStore)
-	if !ok {
+func (r *Runner) updateSockets(method func(claim.Store, string) error, volumes []string) bool {
+	if r.cfg.Store == nil {
 		return false
 	}
+	ok := true
 	for _, volume := range volumes {
-		if err := method(store, volume); err != nil {
+		if err := method(r.cfg.Store, volume); err != nil {
 			r.log.Warn("cannot keep the sockets in a shared volume; if one is missing, restart its child", "volume", volume, "err", err)
 			ok = false
 		}
@@ -73,8 +73,8 @@ func (r *Runner) saveSocketsBeforeStart(p *proc) error {
 	all, inUse := p.folders.volumes, r.volumesOfOtherInstances(p)
 	r.mu.Unlock()
 	return r.runInBackground(p, backgroundWork{run: func(context.Context) startStep {
-		r.updateSockets(claim.SocketStore.RestoreSockets, all) // this also removes those of instances that have exited
-		r.updateSockets(claim.SocketStore.SaveSockets, inUse)
+		r.updateSockets(claim.Store.RestoreSockets, all) // this also removes those of instances that have exited
+		r.updateSockets(claim.Store.SaveSockets, inUse)
 		return func(*Runner, *proc) error { return nil }
 	}})
 }
@@ -101,7 +101,7 @@ func (r *Runner) waitsForSavedSockets(p *proc) bool {
 	})
 	time.AfterFunc(maxSocketSaveWait, resume)
 	r.containers.startDiskWork(func() {
-		r.updateSockets(claim.SocketStore.SaveSockets, volumes)
+		r.updateSockets(claim.Store.SaveSockets, volumes)
 		resume()
 		r.restoreSocketsUntilExit(p, volumes)
 	})
@@ -113,7 +113,7 @@ func (r *Runner) restoreSocketsUntilExit(p *proc, volumes []string) {
 		r.mu.Lock()
 		hasEnded := p.hasEnded()
 		r.mu.Unlock()
-		if hasEnded || !r.updateSockets(claim.SocketStore.RestoreSockets, volumes) {
+		if hasEnded || !r.updateSockets(claim.Store.RestoreSockets, volumes) {
 			return
 		}
 	}
@@ -122,6 +122,6 @@ func (r *Runner) restoreSocketsUntilExit(p *proc, volumes []string) {
 // restoreSocketsAfterExit restores the sockets that p has deleted or replaced. Under mu.
 func (r *Runner) restoreSocketsAfterExit(p *proc) {
 	if volumes := r.volumesOfOtherInstances(p); len(volumes) > 0 {
-		r.containers.startDiskWork(func() { r.updateSockets(claim.SocketStore.RestoreSockets, volumes) })
+		r.containers.startDiskWork(func() { r.updateSockets(claim.Store.RestoreSockets, volumes) })
 	}
 }

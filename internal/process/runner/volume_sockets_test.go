@@ -18,8 +18,6 @@ type socketStore struct {
 	testEnded <-chan struct{}
 }
 
-var _ claim.SocketStore = socketStore{}
-
 func (socketStore) ChangeOwner(claim.Volume, int, int) error { return nil }
 func (socketStore) RestoreSockets(path string) error         { return volume.RestoreSockets(path) }
 

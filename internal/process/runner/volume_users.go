@@ -27,16 +27,15 @@ func (r *Runner) rememberAdoptedRoot(p *proc) {
 
 // recordAdoptedRoots passes on what rememberAdoptedRoot has found out about these volumes. It may block on the disk.
 func (r *Runner) recordAdoptedRoots(volumes []claim.Volume) error {
-	recorder, canRecord := r.cfg.Store.(claim.UserRecorder)
 	for _, v := range volumes {
 		r.mu.Lock()
 		uid, found := r.adoptedRoots[v.Path]
 		delete(r.adoptedRoots, v.Path)
 		r.mu.Unlock()
-		if !found || !canRecord {
+		if !found {
 			continue
 		}
-		if err := recorder.RecordUser(v, uid); err != nil {
+		if err := r.cfg.Store.RecordUser(v, uid); err != nil {
 			return fmt.Errorf("cannot start: cannot record the previous user of volume %s: %w", v.Name, err)
 		}
 	}

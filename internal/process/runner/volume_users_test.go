@@ -21,7 +21,7 @@ func (s recordingStore) RecordUser(v claim.Volume, uid int) error {
 
 func TestStoreLearnsThatAnAdoptedChildRanAsRoot(t *testing.T) {
 	need.Root(t)
-	s, h, store := newStage(t), newHeirs(t, 2), recordingStore{newFakeStore(), map[string]int{}}
+	s, h, store := newStage(t), newHeirs(t, 2), recordingStore{newFakeStore(t), map[string]int{}}
 	next := func() *rig {
 		r := h.attach()
 		r.cfg.Store = store

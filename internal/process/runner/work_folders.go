@@ -2,11 +2,8 @@ package runner
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
-
-	"github.com/selfware/selfware/internal/model/claim"
 )
 
 // This file creates and removes the work folders of children that write inside their shipped files.
@@ -17,10 +14,6 @@ func (r *Runner) prepareWorkFolder(ctx context.Context, p *proc, s *Spec, keep b
 	if s.Folders.WorkDir == "" {
 		return nil
 	}
-	store, can := r.cfg.Store.(claim.WorkFolderStore)
-	if !can {
-		return unfitError{errors.New("cannot start: this node cannot give it writable folders inside its files")}
-	}
 	uid, gid := os.Getuid(), os.Getgid()
 	if l, err := launchWithUser(s); err == nil && l.cred != nil { // before_start may still create the user
 		uid, gid = int(l.cred.Uid), int(l.cred.Gid)
@@ -29,7 +22,7 @@ func (r *Runner) prepareWorkFolder(ctx context.Context, p *proc, s *Spec, keep b
 		return errCancelled
 	}
 	defer r.endOwnerChange(p)
-	if err := store.PrepareWorkFolder(ctx, s.Folders, keep, uid, gid); err != nil {
+	if err := r.cfg.Store.PrepareWorkFolder(ctx, s.Folders, keep, uid, gid); err != nil {
 		return fmt.Errorf("cannot start: cannot prepare its writable folders: %w", err)
 	}
 	return nil
@@ -37,8 +30,7 @@ func (r *Runner) prepareWorkFolder(ctx context.Context, p *proc, s *Spec, keep b
 
 // removeUnusedWorkFolders removes the work folders of the children that have exited, in the background.
 func (r *Runner) removeUnusedWorkFolders() {
-	store, can := r.cfg.Store.(claim.WorkFolderStore)
-	if !can {
+	if r.cfg.Store == nil {
 		return
 	}
 	listChildren := func() (names []string) {
@@ -52,7 +44,7 @@ func (r *Runner) removeUnusedWorkFolders() {
 		return names
 	}
 	r.containers.startDiskWork(func() {
-		if err := store.RemoveUnusedWorkFolders(listChildren); err != nil {
+		if err := r.cfg.Store.RemoveUnusedWorkFolders(listChildren); err != nil {
 			r.log.Warn("cannot remove the scratch folders of a child that has exited", "err", err)
 		}
 	})

@@ -16,7 +16,6 @@ import (
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/mesh"
 	"github.com/selfware/selfware/internal/network/nodenet"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/network/router"
 	"github.com/selfware/selfware/tree"
 )
@@ -33,8 +32,8 @@ const (
 
 // containerNetwork is the controller's state for containers. It is guarded by Controller.mu.
 type containerNetwork struct {
-	host relayext.ContainerHost // nil if the node cannot run containers
-	wake chan struct{}          // capacity 1; wakes followContainers
+	nodeNetwork *nodenet.Network // nil if the node cannot run containers
+	wake        chan struct{}    // capacity 1; wakes followContainers
 
 	local    []netmap.Container
 	requests map[string]*containerRequest // by path
@@ -60,16 +59,15 @@ type containerRequest struct {
 }
 
 func newContainerNetwork(m Machine) containerNetwork {
-	host, _ := m.(relayext.ContainerHost)
-	return containerNetwork{host: host, wake: make(chan struct{}, 1), requests: make(map[string]*containerRequest)}
+	return containerNetwork{nodeNetwork: m.ContainerNetwork(), wake: make(chan struct{}, 1), requests: make(map[string]*containerRequest)}
 }
 
-// PrepareContainer implements relayext.ServiceLister.
+// PrepareContainer implements agent.Ports.
 func (c *Controller) PrepareContainer(path string, container *tree.Container) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	n := &c.network
-	if n.host == nil {
+	if n.nodeNetwork == nil {
 		return true
 	}
 	request := n.requests[path]
@@ -115,7 +113,7 @@ func (c *Controller) followContainers(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-n.wake:
-		case <-n.host.ContainerNetwork().Changed():
+		case <-n.nodeNetwork.Changed():
 		case <-poll:
 		}
 	}
@@ -124,7 +122,7 @@ func (c *Controller) followContainers(ctx context.Context) {
 // updateContainers passes on what has changed, and reports whether the node has containers or expects some.
 func (c *Controller) updateContainers() (hasContainers bool) {
 	n := &c.network
-	local, status := n.host.Containers(), n.host.ContainerNetwork().Status()
+	local, status := c.cfg.Machine.Containers(), n.nodeNetwork.Status()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	maps.DeleteFunc(n.requests, func(_ string, r *containerRequest) bool { return time.Since(r.last) >= requestTime })
@@ -195,14 +193,14 @@ func (c *Controller) updateNetworkReport() {
 // takeNetworkReport returns the report for the leader, or nil if the leader has it already. The caller holds mu.
 func (c *Controller) takeNetworkReport(hello bool) *netmap.Report {
 	n := &c.network
-	if n.host == nil || !hello && !n.isLeaderOutdated {
+	if n.nodeNetwork == nil || !hello && !n.isLeaderOutdated {
 		return nil
 	}
 	if hello || c.known.Network.Mesh == nil {
 		n.report.Routes = nodenet.MachineRoutes()
 	}
 	if hello { // a new agent must not report that its containers are gone
-		n.local, n.status, n.isStale = n.host.Containers(), n.host.ContainerNetwork().Status(), true
+		n.local, n.status, n.isStale = c.cfg.Machine.Containers(), n.nodeNetwork.Status(), true
 		c.updateNetworkReport()
 	}
 	n.isLeaderOutdated = false
@@ -230,7 +228,7 @@ func (c *Controller) updateViewAndPlan() {
 	view.Version = uint64(time.Now().UnixNano()) // a relay outlives agents, so a counter would repeat
 	n.view, n.plannedBlock, n.isStale = view, own.Block, false
 	c.queueUpdate(func(s *session) { s.next.Network = view })
-	n.host.ContainerNetwork().SetPlan(&nodenet.Plan{
+	n.nodeNetwork.SetPlan(&nodenet.Plan{
 		Directory: &view.Directory, Declared: c.declaredPorts(), DockerUser: own.DockerUser, Bind: c.node.Bind, Ended: ended,
 		Mesh: mesh.Config{Range: own.Range, Block: own.Block, Key: n.key, Port: c.node.Gate, Peers: peers},
 	})
@@ -274,7 +272,7 @@ func (c *Controller) declaredPorts() (ports []router.Port) {
 	for i := range c.known.Addresses.List {
 		a := &c.known.Addresses.List[i]
 		ip, has := c.services[a.Path]
-		if !has || a.IsOfPool() || !relayext.HasServiceAddress(a) {
+		if !has || a.IsOfPool() || !a.HasServiceAddress() {
 			continue
 		}
 		for _, network := range a.Protocol.Networks() {
@@ -287,8 +285,8 @@ func (c *Controller) declaredPorts() (ports []router.Port) {
 // noteServedContainers lets the containers start that the active relay has reported to serve. The caller holds mu.
 func (c *Controller) noteServedContainers(s *session) {
 	n := &c.network
-	if s == c.activeRelay() && s.report.Network.Version != n.servedVersion && n.host != nil {
+	if s == c.activeRelay() && s.report.Network.Version != n.servedVersion && n.nodeNetwork != nil {
 		n.servedVersion = s.report.Network.Version
-		n.host.ContainerNetwork().SetServed(s.report.Network.Containers)
+		n.nodeNetwork.SetServed(s.report.Network.Containers)
 	}
 }

@@ -12,8 +12,9 @@ import (
 
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
-	"github.com/selfware/selfware/internal/network/relayext"
+	"github.com/selfware/selfware/internal/network/nodenet"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/tree"
@@ -37,6 +38,17 @@ type Machine interface {
 	Listener(sockets.Port) string
 	// Serves reports whether a process is up and ready, and not about to end.
 	Serves(tree.Ref) bool
+	// SocketDir creates a folder for the Unix sockets of named instances. All programs of the node can enter it, and it
+	// lasts as long as they do.
+	SocketDir() (string, error)
+
+	// ContainerNetwork returns the network of the node's containers. It always returns the same value, which is nil on
+	// a simulated machine.
+	ContainerNetwork() *nodenet.Network
+	// Containers returns the node's containers, sorted by path.
+	Containers() []netmap.Container
+	// NetworkOf returns the value of sockets.Port.Netns for the ports of a container.
+	NetworkOf(tree.Ref) string
 }
 
 // Config is what a Controller needs. Every field but IsUnhealthy, Filter and Members is required.
@@ -95,12 +107,6 @@ type Controller struct {
 	failures int              // consecutive relays that exited soon after their start
 	leaving  bool
 }
-
-var (
-	_ relayext.ServiceLister = (*Controller)(nil)
-	_ relayext.PortVariables = (*Controller)(nil)
-	_ relayext.DrainEnder    = (*Controller)(nil)
-)
 
 // New returns a Controller. Run starts it.
 func New(cfg Config) *Controller {
@@ -202,7 +208,7 @@ func (c *Controller) followAddress(id string) {
 func (c *Controller) findAddress(use string) *link.Address {
 	list := c.known.Addresses.List
 	for i := range list {
-		if list[i].Is(use) && relayext.HasServiceAddress(&list[i]) {
+		if list[i].Is(use) && list[i].HasServiceAddress() {
 			return &list[i]
 		}
 	}
@@ -211,7 +217,7 @@ func (c *Controller) findAddress(use string) *link.Address {
 
 // Tell implements agent.Ports.
 func (c *Controller) Tell(hello bool) *link.PortsUp {
-	if hello && c.network.host != nil {
+	if hello && c.network.nodeNetwork != nil {
 		c.sendNodeIfChanged() // Run may not have begun, and the key of the mesh depends on it
 	}
 	c.mu.Lock()

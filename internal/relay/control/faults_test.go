@@ -18,7 +18,7 @@ func TestClosedPort(t *testing.T) {
 	}
 	defer listener.Close()
 	ports := []tree.Port{{Name: "dns", Listen: 1, Protocol: tree.ProtocolUDP}, {Name: "http", Listen: listener.Addr().(*net.TCPAddr).Port}}
-	c := New(Config{})
+	c := New(Config{Machine: bareMachine{}})
 	c.runs["shop/db"] = &run{Ports: []tree.Port{{Name: "sql"}}, Up: true}
 	if c.ClosedPort("shop/db") == "" || c.HasListened("shop/db") {
 		t.Error("a child that never had a listener counts as listening")
@@ -60,7 +60,7 @@ func TestRelayFault(t *testing.T) {
 		"it keeps exiting":  {nil, maxQuickExits + 1, 0, "exits soon"},
 		"it is out of date": {&session{current: true}, 1, time.Hour, "has not taken over"},
 	} {
-		c := New(Config{})
+		c := New(Config{Machine: bareMachine{}})
 		c.known.Addresses.Sum, c.failures, c.started = "sum", tc.failures, time.Now().Add(-tc.age)
 		if tc.relay != nil {
 			c.sessions[1] = tc.relay

@@ -17,7 +17,7 @@ import (
 )
 
 // emptyMachine is a machine on which all ports are free.
-type emptyMachine struct{ Machine }
+type emptyMachine struct{ bareMachine }
 
 func (emptyMachine) Reserve(int, bool) (func(), error) { return func() {}, nil }
 func (emptyMachine) Listener(sockets.Port) string      { return "" }

@@ -1,7 +1,6 @@
 package control
 
 import (
-	"errors"
 	"fmt"
 	"net/netip"
 	"path/filepath"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/tree"
 )
@@ -103,15 +101,8 @@ func (c *Controller) addNamedAddresses(u *relay.Update) {
 		named.LastAddr = c.named.last
 	}
 	if u.Ports.Addresses != nil && slices.ContainsFunc(u.Ports.Addresses.List, func(a link.Address) bool { return a.IsOfPool() }) {
-		u.SocketDir, _ = c.socketDir() // a program that needs the folder gets the error when it starts
+		u.SocketDir, _ = c.cfg.Machine.SocketDir() // a program that needs the folder gets the error when it starts
 	}
-}
-
-func (c *Controller) socketDir() (string, error) {
-	if host, can := c.cfg.Machine.(relayext.SocketHost); can {
-		return host.SocketDir()
-	}
-	return "", errors.New("this node has no Unix sockets")
 }
 
 // poolVariable returns the value that `uses` gives a program for a port of a named pool.
@@ -123,7 +114,7 @@ func (c *Controller) poolVariable(p *tree.Program, a *link.Address) (string, err
 	case p.Container != nil || folder == "":
 		return "", fmt.Errorf("it uses %s of a named pool; run it from an image, without `network: host`", a.ID())
 	}
-	dir, err := c.socketDir()
+	dir, err := c.cfg.Machine.SocketDir()
 	if err != nil {
 		return "", fmt.Errorf("it uses %s, which needs a folder for sockets: %w", a.ID(), err)
 	}

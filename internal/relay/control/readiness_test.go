@@ -8,7 +8,7 @@ import (
 
 // switchedMachine is a machine whose runs all serve, or all do not.
 type switchedMachine struct {
-	Machine
+	bareMachine
 	serves *bool
 }
 

@@ -35,7 +35,7 @@ func (c *Controller) Run(ctx context.Context) error {
 	defer c.wg.Wait()
 	var described time.Time
 	c.refreshOwnMembers()
-	if c.network.host != nil {
+	if c.network.nodeNetwork != nil {
 		c.sendNodeIfChanged() // the service addresses and the key of the mesh depend on it
 		c.wg.Go(func() { c.followContainers(ctx) })
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 type killer struct {
-	Machine
+	bareMachine
 	killed []int
 }
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/tree"
@@ -50,8 +49,8 @@ func (c *Controller) Open(ref tree.Ref, p *tree.Program, token fence.Token) (tre
 		return values, nil, "", err
 	}
 	x := &run{Ref: ref, Fence: token, Ports: slices.Clone(p.Ports), Checked: p.Probe != nil || p.Readiness != nil}
-	if machine, can := c.cfg.Machine.(relayext.NetworkFinder); can && p.HasOwnNetwork() {
-		x.Netns = machine.NetworkOf(ref)
+	if p.HasOwnNetwork() {
+		x.Netns = c.cfg.Machine.NetworkOf(ref)
 	}
 	for i := range x.Ports {
 		port := &x.Ports[i]
@@ -230,7 +229,7 @@ func (c *Controller) Shut(ref tree.Ref, stop func()) {
 	}
 }
 
-// EndDrain implements relayext.DrainEnder.
+// EndDrain implements agent.Ports.
 func (c *Controller) EndDrain(ref tree.Ref) {
 	c.updateRun(ref, func(x *run) {
 		x.drained = x.Shut

@@ -7,7 +7,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/network/netns"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/tree"
 )
@@ -24,7 +23,7 @@ func (c *Controller) Services() netns.Services {
 
 // enableServices makes the relay serve containers from now on. The caller holds mu.
 func (c *Controller) enableServices() {
-	if _, can := c.cfg.Machine.(relayext.NetworkFinder); can && c.services == nil {
+	if c.services == nil {
 		c.services = make(netns.Services)
 		c.updateServices()
 		c.listedAt = time.Now()
@@ -39,7 +38,7 @@ func (c *Controller) updateServices() {
 	}
 	paths := slices.Clone(c.known.Addresses.Containers)
 	for _, a := range c.known.Addresses.List {
-		if relayext.HasServiceAddress(&a) {
+		if a.HasServiceAddress() {
 			paths = append(paths, a.Path)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // containerMachine can run containers. It panics if a port of the machine is reserved.
-type containerMachine struct{ Machine }
+type containerMachine struct{ bareMachine }
 
 func (containerMachine) NetworkOf(ref tree.Ref) string { return "network of " + ref.Path }
 func (containerMachine) Serves(tree.Ref) bool          { return true }

@@ -17,17 +17,12 @@ import (
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/network/nodenet"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/network/router"
 	"github.com/selfware/selfware/internal/network/sockets"
+	"github.com/selfware/selfware/internal/relay"
 )
 
 // This file has the sockets through which containers reach the relay, and the relay reaches containers.
-
-var (
-	_ relayext.RouterNetwork = (*network)(nil)
-	_ relayext.ContainerHost = Machine{}
-)
 
 var errNoRouter = fmt.Errorf("the node has no router: %w", unix.ECONNREFUSED)
 
@@ -56,7 +51,7 @@ func (r *openRouter) newSocket(network string) (fd int, err error) {
 	return fd, err
 }
 
-// SetRouter implements relayext.RouterNetwork.
+// SetRouter implements relay.Network.
 func (n *network) SetRouter(id, link string) (err error) {
 	r := &n.router
 	r.mu.Lock()
@@ -75,7 +70,7 @@ func (n *network) SetRouter(id, link string) (err error) {
 	return err
 }
 
-func (s *socket) isInRouter() bool { return strings.HasPrefix(s.group, relayext.RouterGroup) }
+func (s *socket) isInRouter() bool { return strings.HasPrefix(s.group, relay.RouterGroup) }
 
 // createFD returns a bound socket for s, in the router or on the machine.
 func (s *socket) createFD(options []int) (int, error) {
@@ -95,7 +90,7 @@ func (s *socket) createFD(options []int) (int, error) {
 	return fd, err
 }
 
-// DialContainer implements relayext.RouterNetwork.
+// DialContainer implements relay.Network.
 func (n *network) DialContainer(ctx context.Context, port sockets.Port, client netip.Addr) (net.Conn, error) {
 	own := netns.AddressOf(port.Netns)
 	if !own.IsValid() || port.Network == "udp" && listensOnlyOnSelf(port) {
@@ -178,7 +173,7 @@ func (s *socket) isServiceOnMachine() bool {
 func (n *network) removeServiceRouteIfUnused() {
 	for name := range n.open {
 		addr, _ := netip.ParseAddrPort(name[strings.LastIndexByte(name, '/')+1:])
-		if netmap.ServiceRange.Contains(addr.Addr()) && !strings.HasPrefix(name, relayext.RouterGroup) {
+		if netmap.ServiceRange.Contains(addr.Addr()) && !strings.HasPrefix(name, relay.RouterGroup) {
 			return
 		}
 	}
@@ -192,8 +187,8 @@ func (n *network) removeServiceRouteIfUnused() {
 	_ = netlink.RouteDel(serviceRoute) // another relay may have been quicker
 }
 
-// Containers implements relayext.ContainerHost.
+// Containers implements control.Machine.
 func (m Machine) Containers() []netmap.Container { return m.Runner.Containers() }
 
-// ContainerNetwork implements relayext.ContainerHost.
+// ContainerNetwork implements control.Machine.
 func (m Machine) ContainerNetwork() *nodenet.Network { return m.Runner.ContainerNetwork() }

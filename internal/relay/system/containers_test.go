@@ -9,7 +9,7 @@ import (
 	"github.com/vishvananda/netlink"
 
 	"github.com/selfware/selfware/internal/network/netns"
-	"github.com/selfware/selfware/internal/network/relayext"
+	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/test/need"
 )
 
@@ -31,7 +31,7 @@ func TestSocketInRouterKeepsItsQueue(t *testing.T) {
 	require("enable loopback", netns.Within(router, func() error { return netlink.LinkSetUp(loopback) }))
 	n, addr := newNetwork(), netip.AddrPortFrom(localhost, 5432)
 	n.router.namespace = router
-	s, err := n.Bind(addr, relayext.RouterGroup+"1")
+	s, err := n.Bind(addr, relay.RouterGroup+"1")
 	require("bind", err)
 	defer s.Close()
 	previous, err := s.Listen()

@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
@@ -27,8 +26,6 @@ type Machine struct {
 	// Dir is the folder for the unix sockets of relays. The first relay creates it.
 	Dir string
 }
-
-var _ relayext.NetworkFinder = Machine{}
 
 const relayKey = runner.ServiceMark + Word + " "
 

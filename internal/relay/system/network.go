@@ -14,7 +14,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/relay"
 )
@@ -32,8 +31,6 @@ type network struct {
 	outside   outsideSource
 	folders   socketFolders
 }
-
-var _ relayext.ListenerInspector = (*network)(nil)
 
 func newNetwork() *network {
 	return &network{open: make(map[string]*os.File), inherited: make(map[string]int), owners: make(map[sockets.Socket]string)}

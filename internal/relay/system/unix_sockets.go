@@ -10,19 +10,13 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
 // This file has the Unix sockets of named instances. Two relays run during an upgrade, so each has folders of its own.
 // The folder that clients know is a symbolic link to the folder of the later relay.
 
-var (
-	_ relayext.SocketHost    = Machine{}
-	_ relayext.SocketNetwork = (*network)(nil)
-)
-
-// SocketDir implements relayext.SocketHost.
+// SocketDir implements control.Machine.
 func (m Machine) SocketDir() (string, error) { return m.Runner.MemoryDir() }
 
 // socketFolders has the folders of one relay.
@@ -55,7 +49,7 @@ func (s *socketFolders) openFolder(link string) (*os.File, error) {
 	return folder, err
 }
 
-// ListenUnix implements relayext.SocketNetwork.
+// ListenUnix implements relay.Network.
 func (n *network) ListenUnix(link, name string) (net.Listener, error) {
 	folder, err := n.folders.openFolder(link)
 	if err != nil {
@@ -73,7 +67,7 @@ func (n *network) ListenUnix(link, name string) (net.Listener, error) {
 	return lis, nil
 }
 
-// PublishSockets implements relayext.SocketNetwork.
+// PublishSockets implements relay.Network.
 func (n *network) PublishSockets() (err error) {
 	s := &n.folders
 	s.mu.Lock()

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/storage/volume"
 )
 
-// CheckImages implements claim.ContainerStore.
+// CheckImages implements claim.Store.
 func (h *Host) CheckImages() error {
 	if h.keepsImages.Load() {
 		return nil
@@ -26,10 +26,10 @@ func (h *Host) CheckImages() error {
 	return err
 }
 
-// ContainersDir implements claim.ContainerStore.
+// ContainersDir implements claim.Store.
 func (h *Host) ContainersDir() string { return filepath.Join(h.cfg.Dir, "containers") }
 
-// PrepareForContainer implements claim.ContainerStore.
+// PrepareForContainer implements claim.Store.
 func (h *Host) PrepareForContainer(v claim.Volume, content *os.File, uid, gid int) error {
 	use := useOfVolume(v, uid, gid)
 	use.Content = content

@@ -14,7 +14,6 @@ import (
 
 	"github.com/selfware/selfware/internal/base/pipenet"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/storage/store"
 )
 
@@ -82,12 +81,6 @@ type Host struct {
 	reportWanted chan struct{}
 	report       atomic.Pointer[timedReport]
 }
-
-var (
-	_ claim.ContainerStore = (*Host)(nil)
-	_ claim.SocketStore    = (*Host)(nil)
-	_ claim.UserRecorder   = (*Host)(nil)
-)
 
 // offer is the running store, or the reason why there is none.
 type offer struct {

@@ -2,8 +2,8 @@ package host
 
 import "github.com/selfware/selfware/internal/storage/volume"
 
-// SaveSockets implements claim.SocketStore.
+// SaveSockets implements claim.Store.
 func (h *Host) SaveSockets(path string) error { return volume.SaveSockets(path) }
 
-// RestoreSockets implements claim.SocketStore.
+// RestoreSockets implements claim.Store.
 func (h *Host) RestoreSockets(path string) error { return volume.RestoreSockets(path) }

@@ -34,8 +34,6 @@ const (
 	passableMode fs.FileMode = 0o711
 )
 
-var _ claim.WorkFolderStore = (*Host)(nil)
-
 // workFolderLocks has a *sync.Mutex for each path of the form STORE/work/CHILD.
 var workFolderLocks sync.Map
 
@@ -45,7 +43,7 @@ func lockWorkFolder(dir string) (unlock func()) {
 	return lock.(*sync.Mutex).Unlock
 }
 
-// PrepareWorkFolder implements claim.WorkFolderStore.
+// PrepareWorkFolder implements claim.Store.
 func (h *Host) PrepareWorkFolder(ctx context.Context, f *claim.Folders, keep bool, uid, gid int) error {
 	dir := filepath.Dir(f.ProgramFolder())
 	defer lockWorkFolder(dir)()
@@ -169,7 +167,7 @@ func linkFolder(ctx context.Context, from, to string, targets map[string]string)
 	return os.Chmod(to, 0o555)
 }
 
-// RemoveUnusedWorkFolders implements claim.WorkFolderStore.
+// RemoveUnusedWorkFolders implements claim.Store.
 func (h *Host) RemoveUnusedWorkFolders(children func() []string) error {
 	root := filepath.Join(h.cfg.Dir, workDir)
 	entries, _ := os.ReadDir(root) // it does not exist until a child has needed it

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/network/nodenet"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
@@ -118,6 +120,18 @@ func (m *Machine) Listener(port sockets.Port) string {
 // Serves implements control.Machine.
 func (m *Machine) Serves(ref tree.Ref) bool { return m.serves(ref) }
 
+// SocketDir implements control.Machine. Unix sockets are not simulated.
+func (*Machine) SocketDir() (string, error) { return "", errors.New("this node has no Unix sockets") }
+
+// ContainerNetwork implements control.Machine. Containers are not simulated.
+func (*Machine) ContainerNetwork() *nodenet.Network { return nil }
+
+// Containers implements control.Machine.
+func (*Machine) Containers() []netmap.Container { return nil }
+
+// NetworkOf implements control.Machine. All programs use the network of the machine.
+func (*Machine) NetworkOf(tree.Ref) string { return "" }
+
 // network is the relay.Network of one relay.
 type network struct {
 	m      *Machine
@@ -169,6 +183,20 @@ func (n *network) DialProgram(ctx context.Context, port sockets.Port, origin rel
 }
 
 func (*network) Queued(sockets.Port) bool { return false }
+
+// IPv6, containers and Unix sockets are not simulated.
+
+func (*network) ListensOnlyOnIPv6(sockets.Port) bool { return false }
+func (*network) SetRouter(id, link string) error     { return errors.ErrUnsupported }
+func (*network) PublishSockets() error               { return nil }
+
+func (*network) DialContainer(context.Context, sockets.Port, netip.Addr) (net.Conn, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*network) ListenUnix(folder, name string) (net.Listener, error) {
+	return nil, errors.ErrUnsupported
+}
 
 // socket refuses as soon as its listener is closed.
 type socket struct {
