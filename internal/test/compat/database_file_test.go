@@ -44,13 +44,14 @@ func TestDatabaseFileMovesToAVolume(t *testing.T) {
 		}
 	}
 	c.track("compose.yaml", fmt.Sprintf(databaseFileProject, image, 1, "./store:/tmp/store"))
-	c.track("store", "old rows\n")
+	c.track(".gitignore", "store\n")
+	runCommand("echo old rows >" + c.dir + "/store")
 	runCommand("tar -C " + c.dir + " -cf - store | selfware-node volumes import shop/web-store")
 	c.deploy(0, "Applied")
 	c.expectOutput("", "echo new rows >/tmp/store-wal")
 
 	c.upgradeNode(now)
-	c.track("store", "SQLite format 3\x00")
+	runCommand(`printf 'SQLite format 3\000' >` + c.dir + "/store")
 	c.deploy(0, "no changes", "--safe")
 	c.track("compose.yaml", fmt.Sprintf(databaseFileProject, image, 2, "./store:/tmp/store"))
 	refusal := c.deploy(1, "replace its mount by `dbdata:/dbdata`")
