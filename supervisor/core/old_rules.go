@@ -6,7 +6,7 @@ import "github.com/selfware/selfware/internal/base/release"
 // a cluster does today.
 //
 // A stored log must lead to the same state as in the release that wrote it, byte for byte. So a tree follows the rules of its
-// level (fsm/level.go). A cluster runs the rules of levels 0 to 6 only while it replays an old log, and those of the previous
+// level (fsm/level.go). A cluster runs the rules of levels 0 to 7 only while it replays an old log, and those of the previous
 // release until its upgrade is finished. A tree starts at level 0, except that the Go library always runs at the newest level.
 //
 // The other files have today's rules. They lead here only through statements of this form:
