@@ -52,7 +52,7 @@ func (s *Server) addBackupRoutes() {
 }
 
 func (s *Server) getBackups(ctx context.Context, in *backupsInput) (*answer[apitype.Backups], error) {
-	reports := s.storeReports()
+	reports := s.shipping.Reports()
 	var sets []fsm.BackupSet
 	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Backups, error) {
 		list := apitype.Backups{Backups: []apitype.Backup{}, Jobs: []apitype.BackupJob{}}

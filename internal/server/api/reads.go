@@ -217,7 +217,7 @@ type PathInput struct {
 }
 
 func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[apitype.Why], error) {
-	reports := s.storeReports()
+	reports := s.shipping.Reports()
 	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Why, error) {
 		w, err := p.explainChildState(in.Path)
 		w.Mirrors = s.newVolumeLister(p, reports).listMirrorsOf(in.Path)

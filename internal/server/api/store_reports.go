@@ -16,11 +16,6 @@ import (
 // This file brings what the stores report to the leader into the list of problems. The other nodes get it with the
 // leader's usage, which they fetch for that list anyway.
 
-// storeReports returns the reports of the stores by node id. It is empty on a node that does not lead.
-func (s *Server) storeReports() map[string]plan.Report {
-	return s.shipping.Reports()
-}
-
 // ownStoreProblems returns what this node, as the leader, knows to be wrong in the stores. It returns nil if that is
 // nothing.
 func (s *Server) ownStoreProblems() *view.StoreReport {

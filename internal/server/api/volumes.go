@@ -52,7 +52,7 @@ func (s *Server) addVolumeRoutes() {
 }
 
 func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]apitype.Volume], error) {
-	reports := s.storeReports()
+	reports := s.shipping.Reports()
 	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Volume, error) {
 		return s.newVolumeLister(p, reports).listVolumes(), nil
 	})
@@ -211,7 +211,7 @@ func (s *Server) removalNote(name string) string {
 
 func (s *Server) acceptVolume(ctx context.Context, in *acceptInput) (*answer[apitype.Done], error) {
 	var err error
-	reports := s.storeReports()
+	reports := s.shipping.Reports()
 	s.cluster.Machine().View(func(v fsm.View) {
 		// A repeated request finds its own earlier result. The state machine refuses an unknown volume.
 		if volume, exists := v.Volume(in.Name); exists && !volume.AcceptsOlder && !findCopy(reports, volume).Older {
