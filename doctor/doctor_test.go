@@ -26,6 +26,9 @@ func expect(t *testing.T, want string, all ...Finding) {
 		if (f.Level == OK) != (f.Remedy == "") {
 			t.Errorf("complaints have a remedy, and only they: %+v", f)
 		}
+		if f.Firewall != strings.Contains(f.Remedy, "firewalls between the nodes") { // the command of version 0.9 reads these words
+			t.Errorf("the remedy and the field Firewall disagree: %+v", f)
+		}
 	}
 	if len(got) != min(len(want), 1) || want != "" && !strings.HasPrefix(got[0], want) {
 		t.Errorf("got %q, want %q", got, want)

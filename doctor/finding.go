@@ -19,11 +19,12 @@ const (
 
 // Finding is the result of one check.
 type Finding struct {
-	Level  Level  `json:"level" enum:"act,watch,note,ok"`
-	Check  string `json:"check" example:"fsync"`
-	Node   string `json:"node,omitempty"`
-	Text   string `json:"text"`
-	Remedy string `json:"remedy,omitempty"`
+	Level    Level  `json:"level" enum:"act,watch,note,ok"`
+	Check    string `json:"check" example:"fsync"`
+	Node     string `json:"node,omitempty"`
+	Text     string `json:"text"`
+	Remedy   string `json:"remedy,omitempty"`
+	Firewall bool   `json:"firewall,omitempty" doc:"A firewall between the nodes may be the cause"`
 }
 
 // Found returns a finding with a formatted text.
@@ -36,6 +37,12 @@ func (f Finding) Mend(format string, args ...any) Finding {
 	if f.Level != OK {
 		f.Remedy = fmt.Sprintf(format, args...)
 	}
+	return f
+}
+
+// BlameFirewall returns f with a firewall between the nodes as its possible cause.
+func (f Finding) BlameFirewall() Finding {
+	f.Firewall = true
 	return f
 }
 

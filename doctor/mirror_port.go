@@ -28,7 +28,7 @@ func compareMirrorPorts(reports []Report) (all []Finding) {
 		}
 		if port := target.MirrorPort.Number; len(from) > 0 {
 			all = append(all, Found(level, "mirror", "%d/udp, which mirrored volumes need, seems to be blocked from %s", port, joinFirstNames(from)).
-				Mend("open the port in the firewalls between the nodes, for example: ufw allow %d/udp", port).On(target.Node))
+				Mend("open the port in the firewalls between the nodes, for example: ufw allow %d/udp", port).BlameFirewall().On(target.Node))
 		}
 	}
 	return all

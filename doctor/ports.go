@@ -56,10 +56,10 @@ func (r Report) hasOpenProbe(node string, match func(PortProbe) bool) bool {
 func blockedPortFinding(p PortProbe, from []string, target Report) Finding {
 	if p.Service == "" {
 		return Found(Act, "ports", "no port is reachable from %s: %s", joinFirstNames(from), p.Result).
-			Mend("start its node, or open %d to %d/tcp, %[1]d/udp and %[2]d/udp in the firewalls between the nodes", p.Port-1, p.Port+2)
+			Mend("start its node, or open %d to %d/tcp, %[1]d/udp and %[2]d/udp in the firewalls between the nodes", p.Port-1, p.Port+2).BlameFirewall()
 	}
 	f := Found(Act, "ports", "%s (%s) from %s: %s", p.formatPort(), p.Service, joinFirstNames(from), p.Result).
-		Mend("open the port in the firewalls between the nodes, for example: ufw allow %s", p.formatPort())
+		Mend("open the port in the firewalls between the nodes, for example: ufw allow %s", p.formatPort()).BlameFirewall()
 	if p.Service == serviceRelay {
 		f.Remedy += fmt.Sprintf("; containers also need %d/udp", p.Port)
 	}

@@ -23,9 +23,6 @@ func (w *treeWalk) findCulprit(d tree.Decision) (core.Inspected, tree.Decision, 
 	return core.Inspected{}, d, false
 }
 
-// StoppedSince is the prefix of the results of StoppedBy.
-const StoppedSince = "stopped since "
-
 // StoppedBy explains a child that is down only because a supervisor above it has given up. For any other
 // child it returns "". The sentence may contain node ids.
 func StoppedBy(t *core.Tree, path string) string {
@@ -42,7 +39,7 @@ func StoppedBy(t *core.Tree, path string) string {
 			continue
 		}
 		if above, ok := t.Find(path[:i]); ok && above.Phase() == tree.PhaseFailed {
-			why := StoppedSince + above.Path() + " gave up"
+			why := "stopped since " + above.Path() + " gave up" // the command of version 0.9 reads the first two words
 			if culprit, d, known := w.findCulprit(w.lastDecision(above, tree.VerdictFail, tree.VerdictShutdown)); known {
 				why += ": " + culprit.Path() + ", " + d.InWords().Cause.Detail
 			}

@@ -50,7 +50,7 @@ func (n *Node) examineTunnel(ctx context.Context) (all []doctor.Finding) {
 		"`iifname %q accept` for incoming traffic, and `oifname %[1]q accept` for outgoing traffic"
 	for _, peer := range n.mirrors.local.FindUnreachablePeers(ctx) {
 		all = append(all, doctor.Found(doctor.Act, mirrorCheck, "the tunnel of mirrored volumes to %s/udp does not work", peer.Endpoint).
-			Mend(remedy, tunnel.InterfaceName))
+			Mend(remedy, tunnel.InterfaceName).BlameFirewall())
 	}
 	return all
 }

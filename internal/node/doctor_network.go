@@ -47,7 +47,7 @@ func containerNetworkFindings(status nodenet.Status, hasWireGuard bool, routes [
 	if unreachable := status.Faults().Unreachable; len(unreachable) > 0 {
 		nodes := textutil.Count(len(unreachable), "node", "nodes")
 		all = append(all, doctor.Found(doctor.Note, networkCheck, "no WireGuard packets arrive from %s, whose containers it reaches only through declared ports", nodes).
-			Mend("open the port in the firewalls between the nodes, for example: ufw allow %d/udp", unreachable[0].Port))
+			Mend("open the port in the firewalls between the nodes, for example: ufw allow %d/udp", unreachable[0].Port).BlameFirewall())
 	}
 	if i := slices.IndexFunc(routes, status.Range.Overlaps); i >= 0 {
 		const format = "the containers' range %s overlaps the machine's route to %s, so containers cannot reach the addresses that are in both"

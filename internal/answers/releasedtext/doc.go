@@ -1,3 +1,3 @@
-// Package releasedtext reads the phrases for which released nodes send no code or field. Released commands read the same
-// phrases from newer nodes, so their wording can no longer change.
+// Package releasedtext reads facts for which a node of version 0.9 sends only a phrase, and later nodes also send a field.
+// The command of version 0.9 reads the same phrases from today's nodes, so their wording must not change.
 package releasedtext

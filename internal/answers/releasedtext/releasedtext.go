@@ -3,20 +3,16 @@ package releasedtext
 import (
 	"strings"
 
-	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/doctor"
 )
 
-// SaysSupervisorGaveUp reports whether the reason of a child says that it is down only because a supervisor has given up.
-func SaysSupervisorGaveUp(reason string) bool { return strings.HasPrefix(reason, view.StoppedSince) }
-
-// OmitCheckFirstAdvice removes from the text of an error the advice to check before the request is sent again.
-func OmitCheckFirstAdvice(text string) string {
-	text, _, _ = strings.Cut(text, "; "+textutil.CheckFirstAdvice)
-	return text
+// HasSupervisorGivenUp reports whether a child is down only because a supervisor above it has given up.
+func HasSupervisorGivenUp(ch apitype.ChildStatus) bool {
+	return ch.SupervisorGaveUp || strings.Contains("; "+ch.Reason, "; stopped since ") // it may follow other clauses
 }
 
-// OmitNothingWasDone removes from the text of an error the statement that its request had no effect.
-func OmitNothingWasDone(text string) string {
-	return strings.Replace(text, "; "+textutil.NothingWasDone, "", 1)
+// BlamesFirewall reports whether a firewall between the nodes may be the cause of a finding.
+func BlamesFirewall(f doctor.Finding) bool {
+	return f.Firewall || strings.Contains(f.Remedy, "firewalls between the nodes")
 }

@@ -224,7 +224,7 @@ func hasGivenUp(ch apitype.ChildStatus) bool {
 // isDownAfterCrash reports whether a worker is down because it has crashed itself, and not because its supervisor has given up.
 func isDownAfterCrash(ch apitype.ChildStatus) bool {
 	isTryingAgain := ch.Status == "backoff" || ch.Status == "starting" && ch.Budget.Used > 0
-	return !ch.Supervisor && (isTryingAgain || ch.Status == "failed" && !releasedtext.SaysSupervisorGaveUp(ch.Reason))
+	return !ch.Supervisor && (isTryingAgain || ch.Status == "failed" && !releasedtext.HasSupervisorGivenUp(ch))
 }
 
 func listStatuses(children []apitype.ChildStatus) (items []string) {

@@ -14,8 +14,8 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/releasedtext"
 	"github.com/selfware/selfware/internal/base/redact"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -194,7 +194,7 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 func explainLostContact(err error, whatContinues string) error {
 	p, isAnswer := errors.AsType[*apitype.Problem](err)
 	if isAnswer && slices.Contains([]string{apitype.CodeNoLeader, apitype.CodeUnreachable, apitype.CodeBusy}, p.Code) {
-		p.Detail = whatContinues + ", but this command cannot follow it: " + releasedtext.OmitNothingWasDone(p.Detail)
+		p.Detail = whatContinues + ", but this command cannot follow it: " + textutil.OmitNothingWasDone(p.Detail)
 	}
 	return err
 }

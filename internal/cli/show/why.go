@@ -99,7 +99,7 @@ func printChildState(w io.Writer, ch apitype.ChildStatus, s Style) {
 		fmt.Fprintf(w, ", for %s", a)
 	}
 	fmt.Fprintln(w)
-	if ch.Status == "unknown" || s.Person && releasedtext.SaysSupervisorGaveUp(ch.Reason) {
+	if ch.Status == "unknown" || s.Person && releasedtext.HasSupervisorGivenUp(ch) {
 		fmt.Fprintln(w, Clean(ch.Reason))
 	}
 	if says := reportWithReadiness(ch); says != nil {

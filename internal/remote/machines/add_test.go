@@ -197,7 +197,7 @@ func TestAddAdvisesIptablesWithoutUFW(t *testing.T) {
 		f.machines[0].extraFacts = "ufw=Status: inactive\niptables=-A INPUT -p tcp --dport 80 -j ACCEPT\niptables=-A INPUT -j REJECT\nold-kernel=yes"
 		added, err := f.operator.Add(t.Context(), Cluster{}, addOptionsFor("h1 h2"))
 		wantSuccess(t, err)
-		f.operator.printFirewallAdvice(added.plan, []doctor.Finding{{Remedy: "firewalls between the nodes"}})
+		f.operator.printFirewallAdvice(added.plan, []doctor.Finding{{Firewall: true}})
 		wantText(t, f.output.String(), "-p udp -s 10.0.0.2 --dport 7400:7403", "on web1, and add", "web1 cannot keep mirrors")
 		wantNoText(t, f.output.String(), "ufw")
 	})

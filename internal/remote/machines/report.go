@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/internal/answers/releasedtext"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/status/imagecheck"
@@ -52,15 +53,10 @@ func (o *Operator) PrintReport(ctx context.Context, added Added, printFindings f
 	return nil
 }
 
-// releasedRemedyBlamesFirewall reads the text of a remedy, because the nodes may run a release that sends no code for it.
-func releasedRemedyBlamesFirewall(f doctor.Finding) bool {
-	return strings.Contains(f.Remedy, "firewalls between the nodes")
-}
-
 // isAboutLostNode reports whether an unreachable node explains a finding. A broken tunnel is reported by the node at its
 // working end, without the name of the other node.
 func (s clusterState) isAboutLostNode(f doctor.Finding) bool {
-	isAboutTunnel := releasedRemedyBlamesFirewall(f) && (f.Check == "network" || f.Check == "mirror" && f.Level == doctor.Act)
+	isAboutTunnel := releasedtext.BlamesFirewall(f) && (f.Check == "network" || f.Check == "mirror" && f.Level == doctor.Act)
 	return slices.ContainsFunc(s.Nodes, func(n apitype.NodeStatus) bool { return !isUp(n) && (n.Name == f.Node || isAboutTunnel) })
 }
 
@@ -70,7 +66,7 @@ func (d diagnosis) hasPassed(m *machine, check string) bool {
 
 func (o *Operator) printFirewallAdvice(p *addPlan, findings []doctor.Finding) {
 	// doctor cannot probe the UDP port of containers before they exist, so one blocked port brings up all rules.
-	if slices.ContainsFunc(findings, releasedRemedyBlamesFirewall) {
+	if slices.ContainsFunc(findings, releasedtext.BlamesFirewall) {
 		for _, line := range p.describeNodeRules() {
 			o.printLine(line)
 		}

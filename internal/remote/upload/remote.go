@@ -12,7 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/releasedtext"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/folder"
 )
@@ -54,7 +54,7 @@ func (r Remote) sendRequest(ctx context.Context, req request) (io.ReadCloser, er
 		return nil, err
 	}
 	// Repeating these requests does no harm, so the client's advice to check first would mislead.
-	return nil, &temporaryError{releasedtext.OmitCheckFirstAdvice(err.Error()), err}
+	return nil, &temporaryError{textutil.OmitCheckFirstAdvice(err.Error()), err}
 }
 
 // readAnswer returns up to limit bytes of the answer to a request.

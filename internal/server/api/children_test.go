@@ -8,8 +8,10 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/tree"
 )
 
 func TestPageOfChildren(t *testing.T) {
@@ -66,5 +68,26 @@ func TestPageOfChildrenKeepsToTheRights(t *testing.T) {
 		if code, body := ask("GET", "/v1/children?"+query, "", stranger); code != want || code == 200 && !strings.Contains(body, `"total":0`) {
 			t.Errorf("%q with another tree: %d %s", query, code, body)
 		}
+	}
+}
+
+func TestStatusSaysWhoseSupervisorGaveUp(t *testing.T) {
+	w := newWorld(t, 1)
+	cl := w.nodes[0].client(t)
+	const file = "{name: pay, on_exhausted: stop, children: [{id: a, run: x}, {id: b, run: x, on_exhausted: escalate}]}"
+	must(cl.Apply(t.Context(), "pay", file, "ann"))(t)
+	w.start("pay/a", w.nodes[0], 43)
+	w.start("pay/b", w.nodes[0], 44)
+	running := w.epoch("pay/a")
+	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: "pay/b", Epoch: w.epoch("pay/b"), Type: tree.EventCrashed, Fatal: true}}})
+	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: "pay/a", Epoch: running, Type: tree.EventExited}}})
+	var marked []string
+	for _, child := range must(cl.Tree(t.Context(), "pay"))(t).Children {
+		if child.SupervisorGaveUp {
+			marked = append(marked, child.Path+": "+child.Reason)
+		}
+	}
+	if len(marked) != 1 || !strings.HasPrefix(marked[0], "pay/a: ") || !strings.Contains(marked[0], "stopped since pay gave up") {
+		t.Errorf("got %q", marked)
 	}
 }

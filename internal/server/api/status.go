@@ -338,7 +338,8 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		st.Budget = b
 	}
 	if c.Phase == tree.PhaseFailed || c.Phase == tree.PhaseStopping {
-		st.Reason = cmp.Or(p.names.replaceIDs(view.StoppedBy(p.v.Tree(tree.TreeName(c.Path)), c.Path)), st.Reason)
+		why := p.names.replaceIDs(view.StoppedBy(p.v.Tree(tree.TreeName(c.Path)), c.Path))
+		st.Reason, st.SupervisorGaveUp = cmp.Or(why, st.Reason), why != ""
 	}
 	st.Reason = textutil.JoinClauses(st.Reason, cmp.Or(p.describeAfterWait(c), p.describeSiblingWait(c)), p.describeUnlockWait(c), p.describeQuarantineWait(c))
 	p.addPlanned(&st, c)
