@@ -15,15 +15,15 @@ COPY . .
 ARG VERSION=
 RUN CGO_ENABLED=0 go build -buildvcs=false -trimpath -ldflags "-s -w -X main.version=${VERSION}" \
     -o /out/usr/local/bin/ ./cmd/selfware-node ./examples/shopd \
+ && mv /out/usr/local/bin/shopd /out/shopd \
  && GOFLAGS=-buildvcs=false scripts/install-share.sh /out/usr/local/bin/selfware-node /usr/local /out
 
 FROM ${RUN_IMAGE}
 COPY --from=build /out/usr/local/ /usr/local/
 # The slim image has no root certificates, and notifications to https addresses need them.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
-# The example trees upload ../bin/shopd when they are applied inside the container. The examples of versions
-# 0.1 and 0.2, which an upgraded cluster may still run, expect shopd in the PATH and at /bin/shopd.
-RUN ln -s /usr/local/bin/shopd /bin/shopd
+# The example trees upload ../bin/shopd when they are applied inside the container.
+COPY --from=build /out/shopd /bin/shopd
 COPY examples/*.yaml /examples/
 # Commands find the node here: docker exec CONTAINER selfware-node status
 ENV SELFWARE_DATA=/var/lib/selfware
