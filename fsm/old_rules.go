@@ -97,9 +97,6 @@ func (s *state) oldRulesKeepOnlyTiedRuns() bool { return s.level < keepUnreplace
 
 func (s *state) oldRulesLackFenceTime() bool { return s.level < fenceTimeLevel }
 
-// CanCloseListen reports whether an apply closes the fixed ports of its tree. See core.Tree.ClosesListen.
-func (v View) CanCloseListen() bool { return v.s.level >= closedListenLevel }
-
 // renderErrorInFirstWording returns what level 0 stores as the answer to a request. err may be nil.
 func renderErrorInFirstWording(err error) string {
 	if err == nil {

@@ -6,7 +6,7 @@ func (c *ChildSpec) IsPinned() bool {
 	return c.Stays && len(c.Placement.Nodes) > 0 && c.Program != nil && c.Program.Mirror == 0
 }
 
-// NeedsLevel returns the level that a pinned job needs. A leader of version 0.8 would start its first run on any node.
+// NeedsLevel returns the level that a pinned job needs. Below that level, its first run could start on any node.
 func (c ChildSpec) NeedsLevel() Need {
 	if c.Stays && c.Job != nil {
 		return Need{What: "move_after: never in a job", Level: 8}

@@ -8,7 +8,7 @@ import (
 const (
 	// HeaderIndex is the log index of an answer. The answer may include later entries as well.
 	HeaderIndex = "X-Selfware-Index"
-	// HeaderLevel is Version.Level of the node that has answered. Version 0.8 does not send it.
+	// HeaderLevel is Version.Level of the node that has answered.
 	HeaderLevel = "X-Selfware-Level"
 	// HeaderBy says who asks. It is recorded with the decision; "api" if absent.
 	HeaderBy = "X-Selfware-By"

@@ -21,7 +21,7 @@ func (c *Client) Backups(ctx context.Context, volume string, copiesOnly bool) (a
 // applied. It asks the file's repositories, which may take a minute. Config.Timeout does not apply.
 func (c *Client) SearchBackups(ctx context.Context, text string) (apitype.Backups, error) {
 	return callJSON[apitype.Backups](ctx, c, request{
-		method: http.MethodPost, path: "/v1/backups/search", body: []byte(markFile(text)), contentType: "application/yaml", read: true, noTimeout: true,
+		method: http.MethodPost, path: "/v1/backups/search", body: []byte(text), contentType: "application/yaml", read: true, noTimeout: true,
 	})
 }
 

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -23,7 +22,7 @@ func (c *Client) Version(ctx context.Context) (apitype.Version, error) {
 }
 
 // sendChecked sends r as req to the node with the index i, unless that node is too old. A short read is sent first, because
-// the header of its answer usually makes a request for the version unnecessary. All other requests wait for the check.
+// a node that is recent enough names its level in a header of the answer. All other requests wait for the check.
 func (c *Client) sendChecked(ctx context.Context, i int, r request, req *http.Request) (*http.Response, error) {
 	if c.nodes.isChecked[i].Load() || r.path == versionPath {
 		return c.doWithBreaker(req)
@@ -43,14 +42,8 @@ func (c *Client) sendChecked(ctx context.Context, i int, r request, req *http.Re
 		c.nodes.isChecked[i].Store(true)
 		return res, nil
 	}
-	// Reading the answer frees its connection for the check. Another connection may cost another login with SSH.
-	body, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer))
-	res.Body.Close()
-	if err != nil {
-		return nil, err
-	}
-	res.Body = io.NopCloser(bytes.NewReader(body))
 	if err := c.checkVersion(ctx, i); err != nil {
+		res.Body.Close()
 		return nil, err
 	}
 	return res, nil

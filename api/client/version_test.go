@@ -36,7 +36,7 @@ func (n *nodeOfLevel) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.requests = append(n.requests, strings.TrimPrefix(r.URL.Path, "/v1/"))
-	if n.level >= release.Level {
+	if n.level >= release.PreviousLevel {
 		w.Header().Set(apitype.HeaderLevel, fmt.Sprint(n.level))
 	}
 	if r.URL.Path == versionPath {
@@ -103,7 +103,7 @@ func TestVersionIsAskedAtMostOnce(t *testing.T) {
 		{release.Level + 1, true, "status rotate status"},
 		{release.Level, true, "status rotate status"},
 		{release.Level, false, "version rotate status"},
-		{release.PreviousLevel, true, "status version rotate status"},
+		{release.PreviousLevel, true, "status rotate status"},
 		{release.PreviousLevel, false, "version rotate status"},
 	} {
 		ca, text := caOf(t)

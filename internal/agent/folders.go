@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
 )
@@ -28,22 +27,15 @@ func (a *Agent) foldersOf(path, instance string, p *tree.Program, shared *tree.V
 		f.Child = path
 	}
 	for i, v := range p.Volumes {
-		if v.Shared {
-			f.Volumes[i].AllUses = listUsesOfVolume(v.Name, p, shared)
+		if v.Shared && shared != nil {
+			f.Volumes[i].AllUses = listUsesOfVolume(v.Name, shared)
 		}
 	}
 	return f
 }
 
-// listUsesOfVolume returns claim.Volume.AllUses for a shared volume of p. shared is nil if the leader runs version 0.8. The volume
-// then waits for the content of p, and for the content of any child that writes to the whole volume.
-func listUsesOfVolume(name string, p *tree.Program, shared *tree.VolumeUses) []tree.VolumeUse {
-	if shared == nil {
-		shared = &tree.VolumeUses{List: []tree.VolumeUse{{Volume: name, Content: volumeuse.UnknownContent}}}
-		for _, v := range p.Volumes {
-			shared.List = append(shared.List, volumeuse.Describe(p, v))
-		}
-	}
+// listUsesOfVolume returns claim.Volume.AllUses for a shared volume.
+func listUsesOfVolume(name string, shared *tree.VolumeUses) []tree.VolumeUse {
 	return slices.DeleteFunc(slices.Clone(shared.List), func(u tree.VolumeUse) bool { return u.Volume != name || u.Content == "" })
 }
 

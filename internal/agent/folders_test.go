@@ -7,7 +7,6 @@ import (
 
 	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/tree"
@@ -141,15 +140,11 @@ func TestStartOnSharedVolumeWaitsForRunWithoutOrder(t *testing.T) {
 
 func TestSharedVolumeLearnsTheUsesOfItsTree(t *testing.T) {
 	p := &tree.Program{Files: []tree.Files{{Digest: "d"}}, Volumes: []tree.Volume{{Name: "media", Path: "m", Shared: true}}}
-	ofOther, own := tree.VolumeUse{Volume: "media", Content: "other"}, volumeuse.Describe(p, p.Volumes[0])
+	ofOther := tree.VolumeUse{Volume: "media", Content: "other"}
 	a, _ := still(t)
 	a.cfg.Folders = foldersForTest
-	for shared, want := range map[*tree.VolumeUses][]tree.VolumeUse{
-		{List: []tree.VolumeUse{ofOther, {Volume: "db", Content: "other"}}}: {ofOther},
-		nil: {{Volume: "media", Content: volumeuse.UnknownContent}, own}, // from an older leader
-	} {
-		if got := a.foldersOf("shop/web", "", p, shared).Volumes[0].AllUses; !slices.Equal(got, want) {
-			t.Errorf("with %+v, the volume has the uses %+v", shared, got)
-		}
+	shared := &tree.VolumeUses{List: []tree.VolumeUse{ofOther, {Volume: "db", Content: "other"}}}
+	if got := a.foldersOf("shop/web", "", p, shared).Volumes[0].AllUses; !slices.Equal(got, []tree.VolumeUse{ofOther}) {
+		t.Errorf("the volume has the uses %+v", got)
 	}
 }

@@ -25,16 +25,3 @@ func TestImportPinsToTheNodeOfThisMachine(t *testing.T) {
 		}
 	}
 }
-
-func TestImportAcceptsOnlyTheEditionThatChangesNothing(t *testing.T) {
-	t.Parallel()
-	const text = "services: {a: {image: app}}"
-	dir := t.TempDir()
-	plain := runBinary(t, dir, text, "import", "--format", "compose", "-")
-	if r := runBinary(t, dir, text, "import", "--format", "compose", "--edition", "2", "-"); r.code != 0 || r.out != plain.out || !strings.Contains(r.out, "image: app") {
-		t.Errorf("got %+v, and without the flag %+v", r, plain)
-	}
-	if r := runBinary(t, dir, text, "import", "--edition", "1", "-"); r.code == 0 || r.out != "" || !strings.Contains(r.err, "leave out --edition") {
-		t.Errorf("got %+v", r)
-	}
-}

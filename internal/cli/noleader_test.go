@@ -140,7 +140,7 @@ func TestOldNodeWithoutALeaderIsRefusedSoon(t *testing.T) {
 	}))
 	defer srv.Close()
 	r := runBinary(t, ".", "", "secret", "list", "--json", "--api", srv.URL)
-	if r.code != exit.Failed || !strings.HasPrefix(r.err, "selfware-node: the node at "+srv.URL+" runs version 0.7, and version 0.9") {
+	if r.code != exit.Failed || !strings.HasPrefix(r.err, "selfware-node: the node at "+srv.URL+" runs version 0.7, and version ") {
 		t.Errorf("got %+v", r)
 	}
 }

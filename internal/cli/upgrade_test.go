@@ -68,18 +68,20 @@ func serveFakeNode(t *testing.T, nodeLevel, clusterLevel int) (dir string) {
 // TestUpgradeRefusesOldReleases has no keeper, so each refusal comes from the command.
 func TestUpgradeRefusesOldReleases(t *testing.T) {
 	t.Parallel()
+	const tooOld = release.PreviousLevel - 1
+	this, previous := release.Name(release.Level), release.Name(release.PreviousLevel)
 	old := filepath.Join(t.TempDir(), "old")
-	if err := os.WriteFile(old, []byte("#!/bin/sh\necho '{\"level\": 6}'\n"), 0o700); err != nil {
+	if err := os.WriteFile(old, fmt.Appendf(nil, "#!/bin/sh\necho '{\"level\": %d}'\n", tooOld), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	for _, test := range []struct {
 		nodeLevel, clusterLevel int
 		binary, want            string
 	}{
-		{0, 0, binary, "runs version 0.1 or 0.2, and version 0.9 works only with version 0.8"},
-		{6, 6, binary, "runs version 0.7, and version 0.9 works only with version 0.8"},
-		{7, 6, binary, "the cluster is at level 6"},
-		{8, 7, old, "is version 0.7, and version 0.9 can only go back to version 0.8"},
+		{0, 0, binary, "runs version 0.1 or 0.2, and version " + this + " works only with version " + previous},
+		{tooOld, tooOld, binary, "runs version " + release.Name(tooOld) + ", and version " + this + " works only with version " + previous},
+		{release.PreviousLevel, tooOld, binary, fmt.Sprint("the cluster is at level ", tooOld)},
+		{release.Level, release.PreviousLevel, old, "is version " + release.Name(tooOld) + ", and version " + this + " can only go back to version " + previous},
 	} {
 		dir := serveFakeNode(t, test.nodeLevel, test.clusterLevel)
 		r := runBinary(t, dir, "", "upgrade", "--hold", "--data", dir, "--binary", test.binary)

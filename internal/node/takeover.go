@@ -15,7 +15,6 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/model/link"
@@ -31,8 +30,6 @@ const (
 	// electionTimeout is how long a node without a copy of the state keeps asking, with pauses of askAgainAfter.
 	electionTimeout = 2 * time.Second
 	askAgainAfter   = 100 * time.Millisecond
-	// maxNamedRestarts keeps a refusal within what a keeper passes on.
-	maxNamedRestarts = 20
 )
 
 // CheckTakeover returns an error if the keeper has just taken over from an earlier release, and must return to it. An
@@ -41,26 +38,7 @@ func CheckTakeover(ctx context.Context, dir string, k *runner.Keeper) error {
 	if !k.IsNewRelease() {
 		return nil
 	}
-	if err := checkClusterLevel(ctx, dir); err != nil {
-		return err
-	}
-	return unadoptableError(k.ListUnadoptable())
-}
-
-// unadoptableError says how to get rid of the containers of these children. It returns nil if there are none.
-func unadoptableError(paths []string) error {
-	if len(paths) == 0 {
-		return nil
-	}
-	var commands []string
-	for _, path := range paths[:min(len(paths), maxNamedRestarts)] {
-		commands = append(commands, "`"+cmdline.Format("restart", path)+"`")
-	}
-	if more := len(paths) - len(commands); more > 0 {
-		commands = append(commands, fmt.Sprintf("and %d more, which the next attempt names", more))
-	}
-	return fmt.Errorf("version %s cannot take over containers that version 0.4 or older has started. Restart them, and then upgrade again: %s",
-		release.Name(release.Level), strings.Join(commands, ", "))
+	return checkClusterLevel(ctx, dir)
 }
 
 // checkClusterLevel returns an error unless the cluster of a node whose agent has exited has reached release.PreviousLevel.

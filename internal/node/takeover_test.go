@@ -66,20 +66,9 @@ func TestLeaderAnswersTheQuestionForItsLevel(t *testing.T) {
 	}
 }
 
-func TestLevelInRefusalOfVersion08(t *testing.T) {
+func TestLevelInRefusal(t *testing.T) {
 	const refusal = "it runs an unknown version, which knows level -1 at most, and the cluster is at level 6: start it with a newer selfware-node"
 	if got := levelInRefusal(refusal); got != 6 {
 		t.Errorf("got level %d", got)
-	}
-}
-
-func TestRefusalNamesWhatToRestart(t *testing.T) {
-	if err := unadoptableError(nil); err != nil {
-		t.Error(err)
-	}
-	paths := strings.Fields("shop/db" + strings.Repeat(" shop/web", maxNamedRestarts+1))
-	got := fmt.Sprint(unadoptableError(paths))
-	if !strings.Contains(got, ": `selfware-node restart shop/db`, `selfware-node restart shop/web`") || !strings.Contains(got, "and 2 more") {
-		t.Errorf("got %s", got)
 	}
 }

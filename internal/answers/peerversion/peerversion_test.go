@@ -2,6 +2,7 @@ package peerversion
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -20,13 +21,14 @@ func serveVersion(t *testing.T, answer http.HandlerFunc) string {
 }
 
 func TestOnlyOldNodesAreRefused(t *testing.T) {
+	answerOfLevel := func(level int) string { return fmt.Sprintf(`{"version":"0.1.0","schema":1,"level":%d}`, level) }
 	for body, want := range map[string]string{
-		`{"version":"042555e","schema":1}`:           "version 0.1",
-		`{"version":"v9","schema":1,"level":6}`:      "version 0.7",
-		`{"version":"0.1.0","schema":1,"level":7}`:   "",
-		`{"version":"unknown","schema":1,"level":8}`: "",
-		`{"version":"of another program"}`:           "",
-		`<html>`:                                     "",
+		`{"version":"042555e","schema":1}`:       "version 0.1",
+		answerOfLevel(release.PreviousLevel - 1): "version " + release.Name(release.PreviousLevel-1),
+		answerOfLevel(release.PreviousLevel):     "",
+		answerOfLevel(release.Level):             "",
+		`{"version":"of another program"}`:       "",
+		`<html>`:                                 "",
 	} {
 		addr := serveVersion(t, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, body) })
 		err := Check(t.Context(), new(net.Dialer), []string{addr})

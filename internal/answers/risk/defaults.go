@@ -12,14 +12,6 @@ import (
 
 // This file has the risks that come from leaving a key out, as a file does that was written for other defaults.
 
-// CompareDefaults is like Compare for tree files, but returns only the risks of logs that expire and of retries.
-func CompareDefaults(running, next tree.Spec) List {
-	l := newComparer(Comparison{Running: running, Next: next}, TreeFileAdvisor{})
-	l.addExpiringLogs()
-	l.addNewRetries()
-	return l.risks
-}
-
 // addExpiringLogs lists the workers whose logs are deleted earlier than before.
 func (l *comparer) addExpiringLogs() {
 	byOldAge := make(map[time.Duration][]string)

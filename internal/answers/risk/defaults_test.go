@@ -42,7 +42,7 @@ func TestFileForEarlierDefaultsNeedsYesOnce(t *testing.T) {
 		if len(got) != min(len(c.want), 1) || !strings.Contains(fmt.Sprint(got), c.want) {
 			t.Errorf("%s: got %v, want %q", c.keys, got, c.want)
 		}
-		if got := append(CompareDefaults(stored, kept), CompareDefaults(next, next)...); len(got) > 0 {
+		if got := append(Compare(Comparison{Running: kept, Next: kept}, TreeFileAdvisor{}), Compare(Comparison{Running: next, Next: next}, TreeFileAdvisor{})...); len(got) > 0 {
 			t.Errorf("%s: with the keys that keep the behavior, or in a second deploy: %v", c.keys, got)
 		}
 	}

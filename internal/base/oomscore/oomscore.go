@@ -14,10 +14,6 @@ const (
 	// withoutVolume makes the kernel prefer a process without a volume, unless one with a volume is larger by 30 % of the memory.
 	withoutVolume = 300
 	highest       = 1000
-	// raisedByVersion08 is the score that version 0.8 gave to a child that had grown, and took back later.
-	raisedByVersion08 = 999
-	// maxPasses limits the passes over a child that keeps forking.
-	maxPasses = 10
 )
 
 // OfChild returns the score of a child on a node that has the score node.
@@ -50,23 +46,4 @@ func Read(pid int) (int, error) {
 		return 0, err
 	}
 	return strconv.Atoi(strings.TrimSpace(string(text)))
-}
-
-// UpdateChild gives today's score to a child that version 0.8 or older has started. It looks at the processes that
-// listProcesses returns only if mainPID has a score of those versions. A process that has chosen its own score keeps it.
-func UpdateChild(node int, hasVolume bool, mainPID int, listProcesses func() []int) {
-	want := OfChild(node, hasVolume)
-	isOutdated := func(pid int) bool {
-		score, err := Read(pid)
-		return err == nil && score != want && (score == max(0, node) || score == raisedByVersion08)
-	}
-	// A new process inherits the score of its parent, so one pass may miss some.
-	for pass, goesOn := 0, isOutdated(mainPID); goesOn && pass < maxPasses; pass++ {
-		goesOn = false
-		for _, pid := range listProcesses() {
-			if isOutdated(pid) && os.WriteFile(File(pid), []byte(strconv.Itoa(want)), 0) == nil {
-				goesOn = true
-			}
-		}
-	}
 }

@@ -3,7 +3,6 @@ package apply
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -73,19 +72,15 @@ func searchEarlierBackups(c *cli.Context, cl *client.Client, texts []string) (fo
 	return found, nil
 }
 
-// fetchEarlierBackups finds nothing if the leader is too old to search, or if the caller has rights for one tree only. Such a
-// caller cannot name a repository, so an administrator has deployed the tree before.
+// fetchEarlierBackups finds nothing if the caller has rights for one tree only. Such a caller cannot name a repository, so
+// an administrator has deployed the tree before.
 func fetchEarlierBackups(c *cli.Context, cl *client.Client, text string) (apitype.Backups, error) {
 	defer progress.Begin(c.Context, "the repositories of new volumes").End()
 	list, err := cl.SearchBackups(c.Context, text)
-	if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer && (p.Code == apitype.CodeForbidden || isUnknownRoute(p)) {
+	if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer && p.Code == apitype.CodeForbidden {
 		return apitype.Backups{}, nil
 	}
 	return list, err
-}
-
-func isUnknownRoute(p *apitype.Problem) bool {
-	return p.Status == http.StatusNotFound || p.Status == http.StatusMethodNotAllowed
 }
 
 // describeEarlierBackups says what the search has found, and what to do next. It offers no backup, because this cluster may

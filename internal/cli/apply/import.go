@@ -36,7 +36,6 @@ func ImportCommand() *cli.Command {
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if it is not detected: " + strings.Join(importer.Formats(), ", ")},
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},
-			&cli.IntFlag{Name: "edition", Value: 2, Hidden: true}, // version 0.8 told everybody to give --edition 2
 			&cli.StringFlag{Name: "instance", Usage: "`NAME` of the instance, for a systemd template such as postgresql@.service"},
 			&cli.StringFlag{Name: "env", Usage: "`NAME` of a pm2 environment; for example, production adds the variables of env_production"},
 			&cli.StringFlag{Name: "node", Usage: "`NAME` of the node that has the data of the programs (default: the node on this machine)"},
@@ -51,10 +50,6 @@ func importFile(c *cli.Context) error {
 	o := importer.Options{Format: strings.ToLower(c.String("format")), Name: c.String("name"), Instance: c.String("instance"), Env: c.String("env")}
 	if o.Format != "" && !slices.Contains(importer.Formats(), o.Format) {
 		return exit.Usagef("--format takes one of %s, not %q", strings.Join(importer.Formats(), ", "), o.Format)
-	}
-	if c.Int("edition") != 2 {
-		return exit.Usagef("there is only one set of defaults, those of the former edition 2; leave out --edition. " +
-			"The services of a Compose file then run on the node's own runtime, and not through Docker")
 	}
 	file := c.Args().First()
 	data, err := fileio.Read(c, importer.Locate(file), importer.MaxFile)

@@ -106,7 +106,7 @@ func TestGolden(t *testing.T) {
 			Peers(w, []apitype.Peer{{ID: "n1-a", Name: "n1", Address: "127.0.0.11:7401", Voter: true, Leader: true}, {ID: "n2-b", Address: "127.0.0.12:7401", Voter: true}, {ID: "n3-c", Name: "n3", Address: "127.0.0.13:7401"}}, s)
 		},
 		"access": func(w io.Writer) {
-			Access(w, apitype.Grants{Closed: true, Grants: []apitype.GrantStatus{
+			Access(w, apitype.Grants{Grants: []apitype.GrantStatus{
 				{Name: "ann", Role: "operate", By: "root", Invited: true, Until: now.Add(20 * time.Minute)},
 				{Name: "ci", Role: "admin", Tree: "shop", As: "shop", By: "ann", Used: now.Add(-26 * time.Hour), Until: now.Add(90 * 24 * time.Hour)},
 				{Name: "mon", Role: "view", From: "10.0.0.9"}, {Name: "bob", Role: "view", Local: true},

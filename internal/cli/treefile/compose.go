@@ -17,7 +17,6 @@ import (
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/compose/importer"
-	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -104,10 +103,6 @@ func (in *ComposeInput) ConvertProject(c *cli.Context, cl *client.Client) (*comp
 	if cl != nil {
 		o.FetchRunning = func(name string) (tree.Spec, error) { return FetchRunning(c.Context, cl, name) }
 		o.FetchIsProject = func(name string) (bool, error) { return FetchIsProject(c.Context, cl, name) }
-		o.FetchLevel = func(name string) (int, error) {
-			files, err := upload.Remote{Client: cl, Tree: name}.Describe(c.Context)
-			return files.Level, err
-		}
 	}
 	p, err := importer.ConvertProject(in.File, in.data, o)
 	if err != nil {

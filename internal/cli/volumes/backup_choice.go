@@ -118,8 +118,7 @@ func (choice backupChoice) listCandidates(all []apitype.Backup) (candidates []ap
 	if hasOwn {
 		return append(candidates, own), len(candidates) == 0
 	}
-	// A node of an earlier version gives no ID, so it is not known how many volumes there are.
-	return candidates, len(others) == 1 && len(candidates) == 1 && !candidates[0].Other.Later && candidates[0].Other.ID != ""
+	return candidates, len(others) == 1 && len(candidates) == 1 && !candidates[0].Other.Later
 }
 
 // refuseToGuess returns the error that lists several candidates, or one that may be from a rehearsal.

@@ -45,7 +45,6 @@ func TestChoiceOfABackup(t *testing.T) {
 		{slices.Concat(lost, rehearsal), backupChoice{}, "tuesday rehearsal?"},
 		{slices.Concat(lost, rehearsal), until(1), "monday"},
 		{slices.Concat(lost[1:], rehearsal), until(3), "rehearsal?"}, // the real backup of that time has expired
-		{other("of-old-node", 1, apitype.OtherVolume{}), backupChoice{}, "of-old-node?"},
 	} {
 		candidates, isClear := test.choice.listCandidates(test.all)
 		var names []string

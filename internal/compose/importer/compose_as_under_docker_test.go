@@ -46,19 +46,18 @@ func TestRunningServiceKeepsItsScratchFolder(t *testing.T) {
 	const advice = "x-selfware: {scratch: [{empty: /t, uid: 70}]}"
 	var running tree.Spec
 	for _, step := range []struct {
-		level                int
 		keys, empty, warning string
 		restarts             bool
 	}{
-		{7, owned, "", "upgrade --finish", true},
-		{8, owned, "", advice, false},
-		{8, plain, "", "", false},
-		{8, "tmpfs: [/t, /new]", "/new", "", true},
-		{8, owned + ", " + advice, "/t", "", true},
-		{8, owned, "/t", "", false},
-		{8, plain + ", x-selfware: {scratch: /t}", "", "", true},
+		{plain + ", x-selfware: {scratch: /t}", "", "", true},
+		{owned, "", advice, false},
+		{plain, "", "", false},
+		{"tmpfs: [/t, /new]", "/new", "", true},
+		{owned + ", " + advice, "/t", "", true},
+		{owned, "/t", "", false},
+		{plain + ", x-selfware: {scratch: /t}", "", "", true},
 	} {
-		p := convertAtLevel(t, imageCase{keys: step.keys}, step.level, running)
+		p := convertWithRunning(t, imageCase{keys: step.keys}, running)
 		empty, warnings := "", strings.Join(p.Warnings, "\n")
 		for name := range p.Tree.Children[0].Program.Container.EmptyScratch {
 			empty += name
@@ -124,12 +123,12 @@ func TestVariableOfTheCallerWinsOverEnvFile(t *testing.T) {
 
 func TestWordsAfterTheScriptOfAHealthCheckAreItsArguments(t *testing.T) {
 	words := imageCase{keys: `healthcheck: {test: [CMD-SHELL, "test $$(id -u) = $$1", sh, "0"]}`}
-	got := convertAtLevel(t, words, 8, tree.Spec{}).Tree.Children[0].Program.Readiness.Exec
+	got := convertWithRunning(t, words, tree.Spec{}).Tree.Children[0].Program.Readiness.Exec
 	if !slices.Equal(got, []string{"/bin/sh", "-c", "test $$(id -u) = $1", "sh", "0"}) {
 		t.Errorf("got %q", got)
 	}
-	joined := convertAtLevel(t, imageCase{keys: `healthcheck: {test: "test $$(id -u) = $$1 sh 0"}`}, 8, tree.Spec{}).Tree
-	if next := convertAtLevel(t, words, 8, joined); !reflect.DeepEqual(next.Tree, joined) {
+	joined := convertWithRunning(t, imageCase{keys: `healthcheck: {test: "test $$(id -u) = $$1 sh 0"}`}, tree.Spec{}).Tree
+	if next := convertWithRunning(t, words, joined); !reflect.DeepEqual(next.Tree, joined) {
 		t.Errorf("a service that runs with the joined words would restart:\n%s", next.Text)
 	}
 }

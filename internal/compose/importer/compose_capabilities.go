@@ -48,16 +48,9 @@ func (s *composeService) convertCapabilities() {
 	slices.Sort(kept)
 	kept = slices.Compact(kept)
 	s.c.setKey("capabilities", yamlList(kept), s.peekSetting("cap_add", "cap_drop"))
-	if len(kept) > 0 && !s.hasOwnKey("capabilities") && !s.mustKeepCapabilities(kept) {
+	if len(kept) > 0 && !s.hasOwnKey("capabilities") {
 		s.c.setKey("capabilities_for", "root", s.peekSetting("cap_add", "cap_drop"))
 	}
-}
-
-// mustKeepCapabilities reports whether the service runs with these capabilities on a cluster that cannot limit them to root yet.
-// Its project can then be deployed during an upgrade. Any other service is refused there.
-func (s *composeService) mustKeepCapabilities(names []string) bool {
-	running := s.findRunningProgram()
-	return running != nil && s.p.flat.isBelowDockerLevel && running.Capabilities != nil && slices.Equal(running.Capabilities.List, names)
 }
 
 // warnOfPowerlessCapability warns of an added capability that has no effect, unless the service has the ulimit that takes its

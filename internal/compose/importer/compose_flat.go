@@ -27,8 +27,6 @@ type flatTree struct {
 	unset    []*compose.Value // the values that use a variable which is not set
 	// replacesTreeFile is set if the running tree does not come from this conversion.
 	replacesTreeFile bool
-	// isBelowDockerLevel is set if the cluster has not reached dockerLevel.
-	isBelowDockerLevel bool
 }
 
 func (f *flatTree) addError(format string, args ...any) {
@@ -81,13 +79,6 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 		if p.flat.replacesTreeFile, err = comesFromTreeFile(p.flat.Running, o); err != nil {
 			return nil, err
 		}
-	}
-	if err == nil && o.FetchLevel != nil {
-		level, err := o.FetchLevel(p.treeName())
-		if err != nil {
-			return nil, err
-		}
-		p.flat.isBelowDockerLevel = level < dockerLevel
 	}
 	if err == nil {
 		err = p.convertToFlatTree(o.FindLocalNode)

@@ -78,12 +78,8 @@ func (st *serviceStorage) addTmpfs(t tmpfsMount) {
 	case startsEmpty:
 		entry.value = value
 	case access != "" && !isReplaced:
-		why, when := "the service already runs without them", ""
-		if st.p.flat.isBelowDockerLevel {
-			why, when = "the upgrade of the cluster is not finished", "run `selfware-node upgrade --finish`, and "
-		}
-		st.c.warnOfKey(t.from.Key, t.entry, fmt.Sprintf("the owner and the mode of the tmpfs are not used, because %s; to use them, %sadd `%s: {scratch: [%s]}`",
-			why, when, extensionKey, value))
+		st.c.warnOfKey(t.from.Key, t.entry, fmt.Sprintf("the owner and the mode of the tmpfs are not used, because the service already runs without them; "+
+			"to use them, add `%s: {scratch: [%s]}`", extensionKey, value))
 	}
 }
 

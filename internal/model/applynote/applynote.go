@@ -15,7 +15,6 @@ const (
 	Encrypted     Code = "encrypted"      // the caller may not compare encrypted values
 	Defaults      Code = "edition"        // the tree gets today's defaults
 	Change        Code = "change"         // why a change has its effect
-	EnvFormat     Code = "env_format"     // env files get the format plain, because an upgrade is not finished
 	Scale         Code = "scale"          // a size that an operator has set
 	Labels        Code = "labels"         // a child must leave a node that lacks its labels
 	After         Code = "after"          // the tree will wait for another tree

@@ -63,7 +63,7 @@ type Absent struct {
 	Draining []string `cbor:"draining,omitempty"`
 	// Kept has the runs on lost nodes that may still serve the nodes that reach them.
 	Kept []Backend `cbor:"kept,omitempty"`
-	// Members has the cluster addresses of all nodes that have not left. A leader of version 0.8 does not send them.
+	// Members has the cluster addresses of all nodes that have not left.
 	Members []string `cbor:"members,omitempty"`
 }
 

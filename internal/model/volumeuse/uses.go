@@ -6,7 +6,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// UnknownContent is a value of VolumeUse.Content that stands for any files.
+// UnknownContent is a value of VolumeUse.Content that stands for any files. Version 0.9 has stored it in the records of
+// volumes that it created under a leader of version 0.8.
 const UnknownContent = "unknown"
 
 // Describe returns the use of one of p.Volumes. For a program without an image, the first content is what its shipped

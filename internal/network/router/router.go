@@ -66,11 +66,6 @@ func Adopt(namespace *os.File) (*Router, error) {
 			return err
 		}
 		r.id = lo.Attrs().Alias
-		if r.id != "" { // a router that version 0.8 has set up lacks this route
-			if err := r.makeLocal(netmap.NamedRange); err != nil {
-				return err
-			}
-		}
 		r.nft, err = nftables.New(nftables.AsLasting(), nftables.WithSockOptions(enlargeBuffers))
 		return err
 	})

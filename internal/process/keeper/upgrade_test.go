@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/process/keeper"
 )
 
@@ -149,14 +150,15 @@ func TestUpgradeRefused(t *testing.T) {
 		}
 		return path
 	}
+	onlyGoesBack := ", and version " + release.Name(release.Level) + " can only go back to version " + release.Name(release.PreviousLevel)
 	for path, want := range map[string]string{
 		filepath.Join(k.dir, "missing"):                              "no such file",
 		script("plain", "hello", 0o644):                              "permission denied",
 		script("silent", "#!/bin/sh\n", 0o755):                       "does not report which keeper state versions it can read",
 		script("fails", "#!/bin/sh\nexit 1\n", 0o755):                "exit status 1",
 		script("newer", fakeBinary("98,99", 99), 0o755):              "reads states of version 98,99, this keeper writes 4",
-		script("0.7", fakeBinary("1,2,3,4", 6), 0o755):               "is version 0.7, and version 0.9 can only go back to version 0.8",
-		script("0.1", fakeBinary("1,2", 0), 0o755):                   "is version 0.1 or 0.2, and version 0.9 can only go back to version 0.8",
+		script("0.7", fakeBinary("1,2,3,4", 6), 0o755):               "is version 0.7" + onlyGoesBack,
+		script("0.1", fakeBinary("1,2", 0), 0o755):                   "is version 0.1 or 0.2" + onlyGoesBack,
 		script("mute", "#!/bin/sh\necho selfware-keeper 4\n", 0o755): "does not report its version",
 	} {
 		err := keeper.Upgrade(k.dir, path)

@@ -2,29 +2,12 @@ package runner
 
 import (
 	"encoding/json"
-	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/process/runner/logs"
 )
-
-// ListUnadoptable returns the sorted paths of the children that run in containers which version 0.3 or 0.4 has started.
-// Those of version 0.3 have no network in the router, and version 0.4 did not record which ports a container may reach.
-func (k *Keeper) ListUnadoptable() (paths []string) {
-	for _, m := range k.procs {
-		var n note
-		if kindOfKey(m.Key) != kindChild || json.Unmarshal(m.Note, &n) != nil {
-			continue
-		}
-		if c := n.Container; c.Bundle != "" && !c.Names.Known || c.Addr.IsValid() && c.Names.Access == nil {
-			paths = append(paths, n.Name)
-		}
-	}
-	slices.Sort(paths)
-	return slices.Compact(paths)
-}
 
 // adoptProcs takes over the processes that an earlier runner started.
 func (r *Runner) adoptProcs() {
@@ -92,7 +75,6 @@ func (r *Runner) resumeAdopted() {
 			r.resumeProc(p)
 		}
 	}
-	r.updateAdoptedOOMScores()
 	r.removeUnusedContainers()
 	r.removeUnusedWorkFolders()
 	r.mu.Unlock()

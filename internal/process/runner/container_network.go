@@ -42,7 +42,7 @@ type network struct {
 
 // containerNames is what the relay must know about a container. It is part of the container's note.
 type containerNames struct {
-	// Known is always true. It distinguishes the note from a note of version 0.3: see ListUnadoptable.
+	// Known is always true. Version 0.9 takes a note without it for one of version 0.3, and may refuse to take over the node.
 	Known  bool              `json:",omitempty"`
 	OfMany bool              `json:",omitempty"`
 	Hosts  map[string]string `json:",omitempty"`

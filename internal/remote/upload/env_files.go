@@ -20,9 +20,6 @@ import (
 // This file refuses a shipped env file that is missing or needs an env_format, before any process is stopped. A node checks
 // all other env files when it starts the child.
 
-// eitherEnvFormatLevel is the level of tree.Program.EitherEnvFormat.
-const eitherEnvFormatLevel = 8
-
 // unclearEnvFile says why a child cannot use an env file without env_format.
 type unclearEnvFile struct {
 	child string
@@ -129,7 +126,7 @@ func (d *Deploy) checkEnvFiles(ctx context.Context, t *treeFile) error {
 	if len(unclear) == 0 {
 		return nil
 	}
-	running, err := d.fetchRunningFormats(ctx, t.spec.Name)
+	running, err := d.fetchRunningTree(ctx, t.spec.Name)
 	if err != nil {
 		return fmt.Errorf("cannot tell which env_format the running children have: %w", err)
 	}
@@ -147,8 +144,8 @@ func (d *Deploy) checkEnvFiles(ctx context.Context, t *treeFile) error {
 	return errors.Join(errs...)
 }
 
-// fetchRunningFormats returns the running tree, or nil. Of its env formats, only Program.EitherEnvFormat is reliable.
-func (d *Deploy) fetchRunningFormats(ctx context.Context, name string) (*tree.Spec, error) {
+// fetchRunningTree returns the running tree, or nil.
+func (d *Deploy) fetchRunningTree(ctx context.Context, name string) (*tree.Spec, error) {
 	text, err := d.client.Spec(ctx, name)
 	if problem, answered := errors.AsType[*apitype.Problem](err); answered && problem.Code == apitype.CodeNotFound {
 		return nil, nil
@@ -160,9 +157,5 @@ func (d *Deploy) fetchRunningFormats(ctx context.Context, name string) (*tree.Sp
 	if err != nil {
 		return nil, err
 	}
-	status, err := d.client.Status(ctx)
-	if err == nil && status.Cluster.Level < eitherEnvFormatLevel { // all children have a format then, but version 0.8 does not write its default
-		running.EachProgram(func(_ string, p *tree.Program) { p.EitherEnvFormat = false })
-	}
-	return &running, err
+	return &running, nil
 }

@@ -34,7 +34,7 @@ func (d *Deploy) postponeFirstContent(ctx context.Context, t *treeFile) error {
 	if err := d.resolveWithoutContent(ctx, t, canWait); err != nil {
 		return err
 	}
-	plan, err := d.client.Plan(ctx, t.formatWithoutInfo())
+	plan, err := d.client.Plan(ctx, string(spec.Format(t.spec)))
 	if err != nil {
 		return err
 	}

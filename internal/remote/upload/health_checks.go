@@ -14,12 +14,8 @@ import (
 // This file gives children the HEALTHCHECK of their images. The check is not in an image's folder, where it would change the
 // digest of images that run already. The tree keeps it in Container.Info instead.
 
-const (
-	// imageInfoLevel is the level that Container.Info needs.
-	imageInfoLevel = 8
-	// maxStoredCheckBytes limits ImageInfo.HealthCheck. A longer check is read from the image again.
-	maxStoredCheckBytes = 4096
-)
+// maxStoredCheckBytes limits ImageInfo.HealthCheck. A longer check is read from the image again.
+const maxStoredCheckBytes = 4096
 
 // HealthCheckUser decides which children use the HEALTHCHECK of their images. id is the id of a child.
 type HealthCheckUser interface {
@@ -76,7 +72,7 @@ func (d *Deploy) adoptWithRestarts(ctx context.Context, t *treeFile, postponed [
 	if len(postponed) == 0 {
 		return nil
 	}
-	plan, err := d.client.Plan(ctx, t.formatWithoutInfo())
+	plan, err := d.client.Plan(ctx, string(spec.Format(t.spec)))
 	if err != nil {
 		return err
 	}
@@ -90,16 +86,6 @@ func (d *Deploy) adoptWithRestarts(ctx context.Context, t *treeFile, postponed [
 			"it is used from the next change to the service's image or settings")
 	}
 	return err
-}
-
-// formatWithoutInfo returns the tree file without Container.Info, which a leader of version 0.8 cannot read.
-func (t *treeFile) formatWithoutInfo() string {
-	for _, u := range t.images {
-		c := u.child.Program.Container
-		defer func(info tree.ImageInfo) { c.Info = info }(c.Info)
-		c.Info = tree.ImageInfo{}
-	}
-	return string(spec.Format(t.spec))
 }
 
 // adoptHealthCheck gives a child the check of its image, if there is one.
@@ -144,7 +130,7 @@ func (d *Deploy) readHealthCheck(ctx context.Context, t *treeFile, u imageUse) e
 	return nil
 }
 
-// omitUnneededInfo keeps Container.Info only where the cluster can store it, and a later deploy needs it. That is so for an image
+// omitUnneededInfo keeps Container.Info only where a later deploy needs it. That is so for an image
 // in a registry, which may not be read again. For an awaited child without a check, it shows that no check has been postponed.
 func (t *treeFile) omitUnneededInfo() {
 	for _, u := range t.images {
@@ -154,7 +140,7 @@ func (t *treeFile) omitUnneededInfo() {
 		}
 		lacksCheck := p.Readiness == nil || len(p.Readiness.Exec) == 0
 		isNeeded := t.HealthChecks != nil && (image.IsInRegistry(p.Container.Image) || lacksCheck && t.HealthChecks.IsAwaited(u.child.ID))
-		if !isNeeded || t.cluster.Level < imageInfoLevel {
+		if !isNeeded {
 			p.Container.Info = tree.ImageInfo{}
 		}
 		if len(p.Container.Info.HealthCheck) > maxStoredCheckBytes {

@@ -28,21 +28,6 @@ func checkRevisionMessage(message string) error {
 	return nil
 }
 
-// variablesToStore returns the names in applyInput.Variables. It returns none while the cluster's level cannot store them, so
-// that deploys go on during an upgrade.
-func (s *Server) variablesToStore(list string) (names []string) {
-	if list == "" {
-		return nil
-	}
-	names = strings.Fields(strings.ToValidUTF8(list, " "))
-	s.cluster.Machine().View(func(v fsm.View) {
-		if (&fsm.Command{Variables: names}).Needs().Level > v.Level() {
-			names = nil
-		}
-	})
-	return names
-}
-
 // describeApplied returns the answer about one tree that a command has applied, and the tree's revision.
 // message is the message of the command.
 func (s *Server) describeApplied(name, message string, r fsm.Result) (text string, revision int) {

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/compose/importer"
 	"github.com/selfware/selfware/internal/model/layout"
@@ -47,12 +46,12 @@ type deployment struct {
 	downloads int32
 }
 
-func newProjectWorld(t *testing.T, level int) *projectWorld {
+func newProjectWorld(t *testing.T) *projectWorld {
 	need.Root(t)
 	if runtime.GOARCH != "amd64" {
 		t.Skip("the stores of a filesWorld are for amd64")
 	}
-	w := &projectWorld{filesWorld: newFilesWorldAtLevel(t, 1, level), registry: imagetest.Serve(t, nil)}
+	w := &projectWorld{filesWorld: newFilesWorld(t, 1), registry: imagetest.Serve(t, nil)}
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: w.registry.Host})
 	proxy := httptest.NewServer(http.HandlerFunc(func(answer http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, "/blobs/") {
@@ -88,13 +87,7 @@ func (w *projectWorld) fetchRunning(name string) (tree.Spec, error) {
 func (w *projectWorld) deploy(t *testing.T, services string) (d deployment) {
 	t.Helper()
 	path, text := filepath.Join(w.dir, "compose.yaml"), "name: shop\nservices: {"+strings.ReplaceAll(services, "REGISTRY", w.host)+"}"
-	d.Project = must(importer.ConvertProject(path, []byte(text), composedeploy.Options{
-		FetchRunning: w.fetchRunning,
-		FetchLevel: func(name string) (int, error) {
-			files, err := upload.Remote{Client: w.client(), Tree: name}.Describe(t.Context())
-			return files.Level, err
-		},
-	}))(t)
+	d.Project = must(importer.ConvertProject(path, []byte(text), composedeploy.Options{FetchRunning: w.fetchRunning}))(t)
 	file := upload.File{Path: path, Text: d.Text}
 	if !w.ignoresImages {
 		file.HealthChecks, file.PulledImages = d.Project, d.PulledImages
@@ -148,7 +141,7 @@ const (
 )
 
 func TestHealthCheckOfImageCountsWhereItIsAwaited(t *testing.T) {
-	w := newProjectWorld(t, fsm.MaxLevel)
+	w := newProjectWorld(t)
 	w.registry.Push(t, "app", imageWithCheck(t, "app", ""))
 	w.registry.Push(t, "db", imageWithCheck(t, "one", "ping $(id)"))
 	w.deploy(t, "db: {image: REGISTRY/db}"+appWithoutWait).expect(t, "", "", "no service waits for it")
@@ -172,7 +165,7 @@ func TestHealthCheckOfImageCountsWhereItIsAwaited(t *testing.T) {
 }
 
 func TestWaitForAnImageWithoutHealthCheckIsWarnedOf(t *testing.T) {
-	w := newProjectWorld(t, fsm.MaxLevel)
+	w := newProjectWorld(t)
 	w.registry.Push(t, "app", imageWithCheck(t, "app", ""))
 	w.registry.Push(t, "db", imageWithCheck(t, "one", ""))
 	w.deploy(t, "db: {image: REGISTRY/db}"+appWithWait).expect(t, "", "", "its image has no HEALTHCHECK")
@@ -180,7 +173,7 @@ func TestWaitForAnImageWithoutHealthCheckIsWarnedOf(t *testing.T) {
 }
 
 func TestHealthCheckOfLocalImageChangesWithoutItsFiles(t *testing.T) {
-	w := newProjectWorld(t, fsm.MaxLevel)
+	w := newProjectWorld(t)
 	w.cacheDir = t.TempDir()
 	w.registry.Push(t, "app", imageWithCheck(t, "app", ""))
 	restarted, warning := "", "has no HEALTHCHECK"
@@ -193,43 +186,36 @@ func TestHealthCheckOfLocalImageChangesWithoutItsFiles(t *testing.T) {
 }
 
 func TestHealthCheckOfImageThatAnEarlierVersionStored(t *testing.T) {
-	for _, level := range []int{7, 8} {
-		w := newProjectWorld(t, level)
-		w.registry.Push(t, "app", imageWithCheck(t, "app", ""))
-		w.registry.Push(t, "db", imageWithCheck(t, "one", "first"))
-		w.ignoresImages = true
-		digests := w.deploy(t, "db: {image: REGISTRY/db}"+appWithWait).programs["db"].Container.Folders
-		w.ignoresImages = false
-		for range 2 {
-			w.deploy(t, "db: {image: REGISTRY/db, pull_policy: always}"+appWithWait).expect(t, "", "", "not used yet")
-			w.deploy(t, "db: {image: REGISTRY/db}"+appWithWait).expect(t, "", "", "not used yet")
-		}
-		const changed = "db: {image: REGISTRY/db, working_dir: /other}" + appWithWait
-		w.deploy(t, changed).expect(t, "db", "first", "")
-		w.registry.Push(t, "db", imageWithCheck(t, "two", "second"))
-		d := w.deploy(t, changed).expect(t, "", "first", map[int]string{7: "keeps the health check"}[level])
-		if !slices.Equal(d.programs["db"].Container.Folders, digests) {
-			t.Errorf("level %d: the image has changed", level)
-		}
+	w := newProjectWorld(t)
+	w.registry.Push(t, "app", imageWithCheck(t, "app", ""))
+	w.registry.Push(t, "db", imageWithCheck(t, "one", "first"))
+	w.ignoresImages = true
+	digests := w.deploy(t, "db: {image: REGISTRY/db}"+appWithWait).programs["db"].Container.Folders
+	w.ignoresImages = false
+	for range 2 {
+		w.deploy(t, "db: {image: REGISTRY/db, pull_policy: always}"+appWithWait).expect(t, "", "", "not used yet")
+		w.deploy(t, "db: {image: REGISTRY/db}"+appWithWait).expect(t, "", "", "not used yet")
+	}
+	const changed = "db: {image: REGISTRY/db, working_dir: /other}" + appWithWait
+	w.deploy(t, changed).expect(t, "db", "first", "")
+	w.registry.Push(t, "db", imageWithCheck(t, "two", "second"))
+	d := w.deploy(t, changed).expect(t, "", "first", "")
+	if !slices.Equal(d.programs["db"].Container.Folders, digests) {
+		t.Error("the image has changed")
 	}
 }
 
 func TestPullPolicyDownloadsOnlyANewerImage(t *testing.T) {
 	const services = "web: {image: REGISTRY/web, pull_policy: always}, worker: {image: 'REGISTRY/web:latest'}, db: {image: REGISTRY/db}"
-	for _, level := range []int{7, 8} {
-		w := newProjectWorld(t, level)
-		if level == 7 { // only the machine can remember the image
-			w.cacheDir = t.TempDir()
+	w := newProjectWorld(t)
+	restarted := ""
+	for _, img := range []imagetest.Image{imageWithCheck(t, "one", ""), imageWithCheck(t, "two", "").InIndex()} {
+		w.registry.Push(t, "web", img)
+		w.registry.Push(t, "db", img)
+		w.deploy(t, services).expect(t, restarted, "", "")
+		if d := w.deploy(t, services).expect(t, "", "", ""); d.downloads > 0 {
+			t.Errorf("%d blobs of an unchanged image were downloaded", d.downloads)
 		}
-		restarted := ""
-		for _, img := range []imagetest.Image{imageWithCheck(t, "one", ""), imageWithCheck(t, "two", "").InIndex()} {
-			w.registry.Push(t, "web", img)
-			w.registry.Push(t, "db", img)
-			w.deploy(t, services).expect(t, restarted, "", "")
-			if d := w.deploy(t, services).expect(t, "", "", ""); d.downloads > 0 {
-				t.Errorf("level %d: %d blobs of an unchanged image were downloaded", level, d.downloads)
-			}
-			restarted = "web worker"
-		}
+		restarted = "web worker"
 	}
 }

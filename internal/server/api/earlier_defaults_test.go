@@ -1,11 +1,9 @@
 package api_test
 
 import (
-	"net/http"
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/oldspec"
 )
@@ -32,31 +30,5 @@ func TestFileOfTreeWithEarlierDefaultsRestartsNothing(t *testing.T) {
 	}
 	if plan := must(c.Plan(t.Context(), text))(t); len(plan.Changes)+len(plan.Notes) > 0 {
 		t.Errorf("the second plan is %+v", plan)
-	}
-}
-
-// putFile applies a file as it is, like the client of version 0.8.
-func putFile(t *testing.T, w *world, by, file string) (status int, body string) {
-	t.Helper()
-	res := w.nodes[1].getAsRoot(t, http.MethodPut, "/v1/trees/shop", file, header(apitype.HeaderBy, by))
-	return res.StatusCode, read(t, res)
-}
-
-func TestPlainRequestDoesNotDeleteLogsOfTreeWithEarlierDefaults(t *testing.T) {
-	w := newWorldWithEarlierDefaults(t)
-	if status, body := putFile(t, w, "api", minimalShop); status != http.StatusConflict || !strings.Contains(body, "old logs are deleted") {
-		t.Errorf("got %d %s", status, body)
-	}
-	for _, file := range []string{oldspec.File(minimalShop), minimalShop} {
-		if status, body := putFile(t, w, "api", file); status != http.StatusOK {
-			t.Errorf("%s: got %d %s", file, status, body)
-		}
-	}
-}
-
-func TestFileThatAnOlderCommandHasRewrittenIsRefused(t *testing.T) {
-	file := "name: shop\nchildren: [{id: a, run: ./a, files: {digest: 'sha256:" + strings.Repeat("c3", 32) + "'}}]"
-	if status, body := putFile(t, newWorld(t, 2), "ann", file); status != http.StatusConflict || !strings.Contains(body, "an older command") {
-		t.Errorf("got %d %s", status, body)
 	}
 }

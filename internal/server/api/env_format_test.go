@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/model/envfile"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/spec"
@@ -37,22 +35,6 @@ func TestDeployedChildKeepsItsEnvFormat(t *testing.T) {
 		if plan := must(cl.Plan(t.Context(), text))(t); len(plan.Changes) > 0 {
 			t.Errorf("%s: the stored file changes %v", format, plan.Changes)
 		}
-	}
-}
-
-func TestEnvFileIsDeployedDuringAnUpgrade(t *testing.T) {
-	w := newEmptyWorld(t, 1)
-	w.createCluster(7) // the last level that cannot store an unknown format
-	cl := w.nodes[0].client(t)
-	if plan := must(cl.Plan(t.Context(), shopWithEnvFile))(t); plan.Refusal != "" {
-		t.Errorf("the plan is refused: %s", plan.Refusal)
-	}
-	if done := must(cl.Apply(t.Context(), "shop", shopWithEnvFile, ""))(t); !strings.Contains(done.Message, "shop/api get the format plain") {
-		t.Errorf("got %q", done.Message)
-	}
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: release.Level}})
-	if plan := must(cl.Plan(t.Context(), shopWithEnvFile))(t); len(plan.Changes) > 0 {
-		t.Errorf("after the upgrade, the file changes %v", plan.Changes)
 	}
 }
 

@@ -50,17 +50,12 @@ type memberStore struct {
 
 func newFilesWorld(t *testing.T, n int) *filesWorld {
 	t.Helper()
-	return newFilesWorldAtLevel(t, n, fsm.MaxLevel)
-}
-
-func newFilesWorldAtLevel(t *testing.T, n, level int) *filesWorld {
-	t.Helper()
 	w := &filesWorld{stores: make(map[string]*memberStore), dir: t.TempDir(), endTerm: func() {}}
 	w.world = newEmptyWorld(t, n, func(cfg *setup) {
 		s := startMemberStore(t, cfg.member, w.stores)
 		w.stores[cfg.Self.ID], cfg.Shipping = s, s.coordinator
 	})
-	w.createCluster(level)
+	w.createCluster(fsm.MaxLevel)
 	w.elect(w.nodes[0])
 	t.Cleanup(func() { w.endTerm() })
 	w.write("build/api", []byte("#!/bin/sh\n"))

@@ -222,7 +222,6 @@ func (t *checkedWriter) Unwrap() http.ResponseWriter { return t.w }
 // nodes.
 func writeAnswerHeader(w http.ResponseWriter, status int, from http.Header) {
 	h := w.Header()
-	h.Del(apitype.HeaderLevel) // it describes the other node, which may send none
 	for name, values := range from {
 		switch name {
 		case "Connection", "Keep-Alive", "Transfer-Encoding", "Trailer", "Upgrade":

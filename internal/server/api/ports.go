@@ -287,8 +287,7 @@ func (s *Server) portNotes(v fsm.View, next *tree.Spec, others map[string]*tree.
 	return notes
 }
 
-// closedListenNotes warns about the fixed ports that other machines can reach now, and no longer after the apply. During an
-// upgrade, it warns that they stay open.
+// closedListenNotes warns about the fixed ports that other machines can reach now, and no longer after the apply.
 func closedListenNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	isOpen := make(map[int]bool)
 	if t := v.Tree(next.Name); t != nil && !t.ClosesListen() {
@@ -298,17 +297,11 @@ func closedListenNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	}
 	next.EachProgram(func(path string, p *tree.Program) {
 		for _, port := range p.Ports {
-			outcome := "will be closed to machines outside the cluster"
-			switch {
-			case port.Listen == 0:
-				continue
-			case !v.CanCloseListen():
-				outcome = "will be closed to machines outside the cluster only by the first apply after `selfware-node upgrade --finish`"
-			case !isOpen[port.Listen]:
+			if port.Listen == 0 || !isOpen[port.Listen] {
 				continue
 			}
-			notes = append(notes, fmt.Sprintf("%s:%s: its port %d %s; to keep it open, remove `listen: %[3]d`, set `publish: %[3]d` "+
-				"and let the program listen on $PORT, or remove the port from `ports`", path, port.Name, port.Listen, outcome))
+			notes = append(notes, fmt.Sprintf("%s:%s: its port %d will be closed to machines outside the cluster; to keep it open, remove `listen: %[3]d`, "+
+				"set `publish: %[3]d` and let the program listen on $PORT, or remove the port from `ports`", path, port.Name, port.Listen))
 		}
 	})
 	return notes

@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/spec"
 )
 
 // fakeRelay listens for shop/web:http alone.
@@ -119,7 +120,7 @@ func TestPlanSaysWhenFixedPortCloses(t *testing.T) {
 			t.Errorf("%s: want %q, got %d %s", path, want, code, body)
 		}
 	}
-	wantNote("PUT", "/v1/trees/game", "only by the first apply after")
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: new(must(spec.Parse("", []byte(file)))(t))}) // as version 0.8 has stored it
 	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	wantNote("POST", "/v1/plan", "game/a:play: its port 3000 will be closed to machines outside the cluster; "+
 		"to keep it open, remove `listen: 3000`, set `publish: 3000`")

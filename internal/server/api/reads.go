@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/internal/base/priority"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/model/envfile"
 	"github.com/selfware/selfware/internal/status/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -157,7 +158,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if err != nil {
 		return apitype.Plan{}, 0, err
 	}
-	formatNotes := s.settleEnvFormats(old, next)
+	envfile.KeepFormats(next, old)
 	changes := spec.Diff(old, next)
 	if changes == nil {
 		changes = []spec.Change{}
@@ -171,7 +172,6 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 		notes,
 		applynote.WithCode(applynote.Encrypted, valueNotes...),
 		applynote.WithCode(applynote.Defaults, serviceRuleNotes(old)...),
-		formatNotes,
 		applynote.WithCode(applynote.Change, spec.Reasons(changes)...),
 		applynote.WithCode(applynote.Scale, s.scaleNotes(next)...),
 		applynote.WithCode(applynote.Scale, s.namedPoolNotes(next)...),

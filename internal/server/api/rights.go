@@ -235,12 +235,8 @@ func (s *Server) rightsFromLeader(ctx context.Context) (access.Rights, error) {
 	}
 	rights, _, err := s.askLeaderForRights(ctx)
 	switch c := callerOf(ctx); {
-	case err != nil, rights.Granted:
+	case err != nil, rights.Granted, c.Credential == nil:
 		return rights, err
-	case c.Credential == nil:
-		own, _ := access.Of(nil, c, 0)
-		rights.Role = min(rights.Role, own.Role) // a leader of version 0.8 may admit everybody
-		return rights, nil
 	case c.Clear:
 		return access.Rights{}, access.ErrClear
 	}

@@ -43,9 +43,6 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
 	notes := make([][]applynote.Note, len(trees))
 	for i := range trees {
-		if err := s.checkUnmarkedFile(in.Written, in.Body.Apply[i], &trees[i]); err != nil {
-			return nil, err
-		}
 		if err := s.checkPlacement(decide.CheckPlacement, &trees[i]); err != nil {
 			return nil, err
 		}
@@ -53,13 +50,12 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 		if err != nil {
 			return nil, err
 		}
-		formatNotes, err := s.settleEnvFormatsToApply(ctx, &trees[i])
-		if err != nil {
+		if err := s.keepEnvFormats(ctx, &trees[i]); err != nil {
 			return nil, err
 		}
 		cmd.Encrypted = append(cmd.Encrypted, encrypted...)
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeApplyTree, Tree: &trees[i]})
-		notes[i] = append(formatNotes, s.applyNotes(ctx, &trees[i], indexByName(trees))...)
+		notes[i] = s.applyNotes(ctx, &trees[i], indexByName(trees))
 	}
 	for _, name := range in.Body.Delete {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeDeleteTree, Name: name})

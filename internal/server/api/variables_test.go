@@ -7,21 +7,16 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/base/release"
 )
 
 const fileOfProject = "name: shop\nchildren: [{id: a, run: a}]"
 
-func TestVariablesAreStoredWhenTheLevelAllows(t *testing.T) {
+func TestVariablesAreStored(t *testing.T) {
 	names := []string{"OFFICE", "env_file.KEY"}
-	for level, want := range map[int][]string{7: nil, release.Level: names} {
-		w := newEmptyWorld(t, 2)
-		w.createCluster(level)
-		c := w.nodes[1].client(t)
-		must(c.WithVariables(names).Apply(t.Context(), "shop", fileOfProject, ""))(t)
-		if got := must(c.Versions(t.Context(), "shop"))(t)[0].Variables; !slices.Equal(got, want) {
-			t.Errorf("at level %d, the revision has %q, want %q", level, got, want)
-		}
+	c := newWorld(t, 2).nodes[1].client(t)
+	must(c.WithVariables(names).Apply(t.Context(), "shop", fileOfProject, ""))(t)
+	if got := must(c.Versions(t.Context(), "shop"))(t)[0].Variables; !slices.Equal(got, names) {
+		t.Errorf("the revision has %q", got)
 	}
 }
 

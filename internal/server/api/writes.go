@@ -142,9 +142,6 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 	if err := checkRevisionMessage(in.Message); err != nil {
 		return nil, err
 	}
-	if err := s.checkUnmarkedFile(in.Written, string(in.RawBody), &tree); err != nil {
-		return nil, err
-	}
 	if err := s.checkPlacement(decide.CheckPlacement, &tree); err != nil {
 		return nil, err
 	}
@@ -152,13 +149,12 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 	if err != nil {
 		return nil, err
 	}
-	formatNotes, err := s.settleEnvFormatsToApply(ctx, &tree)
-	if err != nil {
+	if err := s.keepEnvFormats(ctx, &tree); err != nil {
 		return nil, err
 	}
-	notes, revision := append(formatNotes, s.applyNotes(ctx, &tree, nil)...), 0
+	notes, revision := s.applyNotes(ctx, &tree, nil), 0
 	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Encrypted: encrypted, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, tree)}
-	cmd.Compose, cmd.Variables = in.Compose, s.variablesToStore(in.Variables)
+	cmd.Compose, cmd.Variables = in.Compose, strings.Fields(strings.ToValidUTF8(in.Variables, " "))
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
 		text, revision = s.describeApplied(in.Name, in.Message, r)
 		return applynote.AppendToMessage(text, notes)

@@ -12,7 +12,8 @@ const MaxListedChanges = 100
 type TreeFiles struct {
 	Architectures map[string]string `json:"architectures" doc:"The architecture of each reachable node, by its name"`
 	Current       []CurrentFiles    `json:"current" doc:"The folders of the current revision; empty if there is no such tree"`
-	Level         int               `json:"level,omitempty" doc:"The level of the cluster. Version 0.8 does not send it"`
+	// Level is for the command of version 0.9, which converts a Compose project as for version 0.8 without it.
+	Level int `json:"level,omitempty" doc:"The level of the cluster"`
 }
 
 // CurrentFiles is a folder in the current revision of a tree.

@@ -22,8 +22,7 @@ import (
 
 // This file has the source's side of a move. In each pass the target asks for a manifest, and then for blocks of it.
 //
-// The answer to a request for a manifest begins with a line that has a scanHeader. A source of version 0.8 sends that line,
-// and pipes and devices, only if the request has full=true.
+// The answer to a request for a manifest begins with a line that has a scanHeader.
 
 // sourcePlanTimeout is how long the source waits for the plan that allows a request. The target then asks again.
 const sourcePlanTimeout = 2 * time.Second

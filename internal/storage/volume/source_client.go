@@ -120,7 +120,7 @@ func (s *sourceClient) sendRequest(ctx context.Context, operation string, scan r
 		DisableKeepAlives: true, DisableCompression: true,
 		DialContext: func(context.Context, string, string) (net.Conn, error) { return s.job.m.cfg.Dial(r.ctx, r.peer) },
 	}}
-	address := fmt.Sprintf("%s&scan=%s&final=%t&full=true", addressOf("http://store", operation, scan.volume, s.job.transfer.Generation), scan.id, scan.final)
+	address := fmt.Sprintf("%s&scan=%s&final=%t", addressOf("http://store", operation, scan.volume, s.job.transfer.Generation), scan.id, scan.final)
 	var err error
 	r.body, err = callStore(r.ctx, client, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {

@@ -70,11 +70,6 @@ func (d Device) attachWith(ctx context.Context, fencing string) error {
 	return err
 }
 
-// Throttle gives a device that an earlier version has attached the same throttle as Attach does.
-func (d Device) Throttle(ctx context.Context) error {
-	return d.runSetup(ctx, append([]string{"disk-options", d.minor()}, throttle...)...)
-}
-
 // HoldCatchUp keeps the device from updating its peer's disk, or ends that hold. The hold outlasts connections.
 func (d Device) HoldCatchUp(ctx context.Context, isHeld bool) error {
 	if state, _, err := d.readState(); err != nil || state.IsHeld == isHeld {

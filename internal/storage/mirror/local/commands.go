@@ -92,7 +92,6 @@ func (w *imageLoop) attachImage(ctx context.Context, attach func(context.Context
 	if err := w.saveState(func(s *imageState) { s.WasUsed, s.OutdatedAt, s.IsReleased = true, 0, false }); err != nil {
 		return err
 	}
-	w.isThrottled = true
 	return attach(ctx)
 }
 

@@ -53,8 +53,6 @@ type imageLoop struct {
 	// announced is 1 plus the epoch in which the mounted volume was announced. fileSystemSize is how far it has been grown.
 	announced      uint64
 	fileSystemSize int64
-	// isThrottled is false for a device that an earlier agent has attached.
-	isThrottled bool
 	// release lets workers start on the copy that a conversion reads. It is nil unless that copy is held.
 	release func()
 }

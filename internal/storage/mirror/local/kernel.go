@@ -62,7 +62,6 @@ type deviceCommands interface {
 	Promote(ctx context.Context) error
 	Demote(ctx context.Context) error
 	PromoteAlone(ctx context.Context) error
-	Throttle(ctx context.Context) error
 	Verify(ctx context.Context) error
 	Size() (bytes int64)
 	Resize(ctx context.Context) error

@@ -111,7 +111,6 @@ func (modelDevice) MeasureRoomAfterSave() (int64, error)      { return -1 << 20,
 func (modelDevice) SaveImage(context.Context) (string, error) { return "", nil }
 func (modelDevice) GrowFileSystem(context.Context) error      { return nil }
 func (modelDevice) UnmountStaging(context.Context) error      { return nil }
-func (modelDevice) Throttle(context.Context) error            { return nil }
 func (modelDevice) RestoreSettings() error                    { return nil }
 func (modelDevice) CheckNoLateCommand() error                 { return nil }
 func (modelDevice) CheckNoRescue() error                      { return nil }

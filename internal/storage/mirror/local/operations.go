@@ -87,9 +87,6 @@ func (w *imageLoop) maintainVolume(ctx context.Context, t steps.Task) bool {
 		return w.attemptStep(ctx, "start the guard", func() error { return w.node.kernel.startGuard(ctx) })
 	case w.local.Link == steps.Connecting && w.mustResizeStandby(t):
 		return w.attemptStep(ctx, "grow it", func() error { return w.runCommand(ctx, record.Host{}, t, steps.Disconnect) })
-	case w.local.Disk != steps.Diskless && !w.isThrottled:
-		w.isThrottled = true // one attempt is enough, because the device works without it
-		return w.attemptStep(ctx, "throttle it", func() error { return w.device.Throttle(ctx) })
 	case w.isComparisonDue() && !t.IsHome && t.Sync == record.InSync && !t.DelaysComparison:
 		return w.attemptStep(ctx, "compare the copies", func() error { return w.compareCopies(ctx) })
 	case steps.MustMount(t, w.local): // mountIfDue has begun that, or waits after a failure
