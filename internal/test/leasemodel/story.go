@@ -3,8 +3,6 @@ package leasemodel
 import "fmt"
 
 // String tells a step in words.
-//
-// flat: one sentence for each deed.
 func (a act) String(from, to *state) string {
 	n := a.Node
 	switch a.Deed {

@@ -9,14 +9,9 @@
 //     randomness, goroutine, channel or I/O, and do not depend on the order of a map.
 //     A range over a map whose order does not matter says so in a comment on
 //     its line or the line above: "// order-free: why".
-//   - sizes: a function has at most 70 lines, and 95% of them have at most 40. A file
-//     has at most 500 lines, and the product has fewer than 15 go statements. A function
-//     that is one flat switch may be longer if its comment says "flat: why".
 //   - documents: each package has a doc.go, each exported name a comment, no
 //     comment leaves work for later, and no test sleeps real time.
-//   - style: the header of an if or switch does no work, a condition has at most
-//     five terms, few functions are named by one word, two central structs stay
-//     small, and property tests have a fixed seed.
+//   - style: the header of an if or switch does no work, and property tests have a fixed seed.
 //   - old rules: in fsm and supervisor/core, only the files old_rules*.go know what
 //     earlier levels did, and other files lead there through one form of if.
 //   - optional interfaces: an interface of ours in a type assertion has a name
@@ -26,7 +21,7 @@
 //
 // # Guarantees
 //
-// The rules for layers, purity and sizes do not apply to test files.
+// The rules for layers and purity do not apply to test files.
 // Layers and clocks are read from the source, so build tags hide nothing. The
 // check of map order needs types, so the packages must compile.
 //

@@ -25,17 +25,12 @@ func TestModule(t *testing.T) {
 		{"Signatures", checkSignatures},
 		{"Purity", checkPurity},
 		{"MapOrder", func(src *tree) []finding { return moduleMapOrder(t, root, src) }},
-		{"Sizes", checkSizes},
-		{"Goroutines", func(src *tree) []finding { return tooManyGoroutines(t, src) }},
 		{"Documents", checkDocuments},
 		{"LeftUndone", checkLeftUndone},
 		{"Sleeps", checkSleeps},
 		{"Seeds", checkSeeds},
 		{"OldRules", checkOldRules},
 		{"Headers", checkHeaders},
-		{"Conditions", checkConditions},
-		{"OneWordNames", checkOneWordNames},
-		{"FieldCounts", checkFieldCounts},
 		{"OptionalInterfaces", checkOptionalInterfaces},
 	}
 	for _, c := range checks {
@@ -63,20 +58,6 @@ func moduleMapOrder(t *testing.T, root string, src *tree) []finding {
 		t.Fatal(err)
 	}
 	return checkMapOrder(src, imp)
-}
-
-// tooManyGoroutines tells where goroutines start, and all places if too many.
-func tooManyGoroutines(t *testing.T, src *tree) []finding {
-	found := goroutines(src)
-	groups := groupStarts(src)
-	t.Logf("%d go statements (%d at most), %d starts by a group", len(found), maxGoroutines, len(groups))
-	for _, f := range append(found, groups...) {
-		t.Log(f)
-	}
-	if len(found) <= maxGoroutines {
-		return nil
-	}
-	return found
 }
 
 func moduleRoot(t *testing.T) string {

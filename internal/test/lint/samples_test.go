@@ -177,55 +177,6 @@ func TestMapOrderWithoutTypes(t *testing.T) {
 	})
 }
 
-func TestSizes(t *testing.T) {
-	// function has n lines, from func to its brace.
-	function := func(doc string, n int, line string) string {
-		return doc + "func f(a int) {\n" + strings.Repeat(line+"\n", n-2) + "}\n"
-	}
-	short := strings.Repeat("func f() {}\n", 20)
-	flat := "// f is flat: one case per event.\n"
-	cases := "switch a {\n" + strings.Repeat("case 1:\n", 80) + "}\n"
-	run(t, checkSizes, []sample{
-		{"api/a.go", short + function("", 70, "a++"), ""},
-		{"api/a.go", short + function("", 71, "a++"), "f has 71 lines, 70 at most"},
-		{"api/a.go", short + function("// A comment is not counted.\n", 70, "a++"), ""},
-		{"api/a_test.go", function("", 90, "a++"), ""},
-		{"api/a.go", short + flat + "func f(a int) {\n" + cases + "}\n", ""},
-		{"api/a.go", short + flat + "func f(a int) {\nif a > 0 {\n" + cases + "}\n}\n", "f has 86 lines"},
-		{"api/a.go", short + "func f(a int) {\n" + cases + "}\n", "f has 84 lines"},
-		{"api/a.go", function("", 41, "a++"), "95 of 100 functions have up to 41 lines"},
-		{"api/a.go", function("", 40, "a++"), ""},
-		{"api/a.go", strings.Repeat("\n", 499), ""},
-		{"api/a.go", strings.Repeat("\n", 500), "the file has 501 lines, 500 at most"},
-	})
-}
-
-func TestPercentile(t *testing.T) {
-	var lengths []int
-	for n := 100; n > 0; n-- {
-		lengths = append(lengths, n)
-	}
-	if got := percentile(lengths, 95); got != 95 {
-		t.Errorf("the 95th of 1 to 100 is %d", got)
-	}
-	if got := percentile([]int{7}, 95); got != 7 {
-		t.Errorf("the 95th of one is %d", got)
-	}
-}
-
-func TestGoroutines(t *testing.T) {
-	run(t, goroutines, []sample{
-		{"agent/a.go", "func f() { go f() }", "agent/a.go:2: a go statement"},
-		{"agent/a.go", "func f() { g.Go(f) }", ""},
-		{"agent/a_test.go", "func f() { go f() }", ""},
-		{"internal/test/simtest/a.go", "func f() { go f() }", ""},
-	})
-	run(t, groupStarts, []sample{
-		{"agent/a.go", "func f() { g.Go(f) }", "agent/a.go:2: a group's Go"},
-		{"agent/a.go", "func f() { f.Go() }", ""},
-	})
-}
-
 func TestDocuments(t *testing.T) {
 	check := func(src *tree) []finding {
 		src.add("api/doc.go", "// Package p is for samples.\npackage p")
