@@ -8,8 +8,8 @@
 //	go run ./internal/test/mutation -since 72a8b104     those of the files that differ from a commit
 //	go run ./internal/test/mutation -part 1/2           every second one
 //
-// It exits 1 if fewer than 90 % of all mutants are caught, or if one survives that
-// survivors.txt does not list, 2 if it could not look. -p says how many are tried at a time.
+// It prints each survivor. It exits with code 1 if it has tried at least 100 mutants and the tests have caught fewer
+// than 90 % of them, and with code 2 if it could not run. -p says how many are tried at a time.
 //
 // # The core
 //
@@ -31,7 +31,7 @@
 // an overlay, so nothing in the tree is touched). A run without any notes which tests reach
 // which switch. A mutant then meets those tests alone until one fails: first those that are
 // cheap, or have caught its neighbours. One that no test reaches has survived. A survivor costs
-// the most, so those in survivors.txt are tried again only with -only. Each run is a process of its own, with bounds on its
+// the most. Each run is a process of its own, with bounds on its
 // memory and on its processor time: a hang is caught by that, and not by a clock that runs
 // while others use the machine.
 //
@@ -40,10 +40,8 @@
 //
 // # A survivor
 //
-// Either no test can see it, or a test is missing. Write the test, best a script in
-// supervisor/core/testdata; if there can be none, list the mutant in survivors.txt, below the
-// reason. Its name there is its function, its kind and its line, so it does not change when
-// lines move.
+// Either a test is missing, or no test can see the change, as with a dropped shortcut. Write the missing test,
+// preferably as a script in supervisor/core/testdata.
 //
 // # Faults
 //

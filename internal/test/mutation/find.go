@@ -31,8 +31,8 @@ type mutant struct {
 	pos  token.Position
 }
 
-// key names a mutant as long as its line is as it is, wherever that stands.
-func (m *mutant) key() string { return m.fn + ", " + string(m.kind) + ": " + m.text }
+// describe returns the mutant's function, its kind and its line.
+func (m *mutant) describe() string { return m.fn + ", " + string(m.kind) + ": " + m.text }
 
 func (m *mutant) file() string { return filepath.Base(m.pos.Filename) }
 

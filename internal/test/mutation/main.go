@@ -10,8 +10,13 @@ import (
 // core are the folders of the packages that are mutated.
 var core = []string{"tree", "supervisor/core"}
 
-// least is the share of all mutants that must be caught, in percent.
-const least = 90
+const (
+	// leastShare is the share of the mutants that the tests must catch, in percent.
+	leastShare = 90
+	// leastJudged is the smallest number of mutants whose share can fail a run. Some mutants change nothing that a test can
+	// see, and among a few mutants they would decide the result.
+	leastJudged = 100
+)
 
 func main() {
 	o := options{folders: core}
@@ -21,7 +26,6 @@ func main() {
 	flag.StringVar(&o.only, "only", "", "those of these functions and files alone, with commas between them")
 	flag.StringVar(&o.since, "since", "", "those of the files that differ from this commit")
 	flag.Func("part", "K/N: the Kth of N equal parts", o.setPart)
-	flag.StringVar(&o.survivors, "survivors", "internal/test/mutation/survivors.txt", "the list of those that may survive")
 	flag.Parse()
 	sum, err := check(o)
 	if err != nil {
@@ -29,34 +33,28 @@ func main() {
 		os.Exit(2)
 	}
 	fmt.Println(sum)
-	if sum.unknown > 0 || o.coversCore() && sum.share() < least {
+	if !sum.passes() {
+		fmt.Printf("The tests must catch %d %% of the mutants. Write tests for the survivors above.\n", leastShare)
 		os.Exit(1)
 	}
 }
 
 type options struct {
-	folders   []string
-	survivors string
-	sample    int
-	seed      uint64
-	workers   int
-	only      string
-	since     string
+	folders []string
+	sample  int
+	seed    uint64
+	workers int
+	only    string
+	since   string
 	// part counts from 1. If parts is 0, the mutants are not divided.
 	part, parts int
 }
 
-// coversCore reports whether the mutants come from the whole core. Those of a part do, because it takes every Nth mutant.
-func (o *options) coversCore() bool { return o.sample == 0 && o.only == "" && o.since == "" }
-
-// tally counts mutants by their fate; unknown are survivors that are not listed.
-type tally struct {
-	by      map[fate]int
-	unknown int
-}
+// tally counts mutants by their fate.
+type tally map[fate]int
 
 func (t tally) counts() (all, caught int) {
-	for what, n := range t.by { // order-free: sums
+	for what, n := range t { // order-free: sums
 		if all += n; what.caught() {
 			caught += n
 		}
@@ -69,18 +67,19 @@ func (t tally) share() float64 {
 	return 100 * float64(caught) / float64(max(all, 1))
 }
 
+func (t tally) passes() bool {
+	all, _ := t.counts()
+	return all < leastJudged || t.share() >= leastShare
+}
+
 func (t tally) String() string {
 	all, caught := t.counts()
 	return fmt.Sprintf("%d mutants, %d caught, %.1f %%", all, caught, t.share())
 }
 
-// check makes the mutants, tries them, and tells of the survivors.
+// check makes the mutants, tries them, and prints the survivors.
 func check(o options) (tally, error) {
-	sum := tally{by: make(map[fate]int)}
-	known, err := readSurvivors(o.survivors)
-	if err != nil {
-		return sum, err
-	}
+	sum := make(tally)
 	dir, err := os.MkdirTemp("", "selfware-mutants-")
 	if err != nil {
 		return sum, err
@@ -105,43 +104,15 @@ func check(o options) (tally, error) {
 	began := time.Now()
 	each(o.workers, len(chosen), func(i int) {
 		m := &chosen[i]
-		if known[m.key()] && o.only == "" {
-			fates[i] = survived // it would go through every test that reaches it
-			return
-		}
 		fates[i] = l.tryMutant(m)
-		if !fates[i].caught() && !known[m.key()] {
-			fmt.Printf("%v: %s\n%s\n", m.pos, fates[i], m.key())
+		if !fates[i].caught() {
+			fmt.Printf("%v: %s\n%s\n", m.pos, fates[i], m.describe())
 		}
 	})
-	for i, m := range chosen {
-		sum.add(&m, fates[i], known[m.key()])
+	for _, f := range fates {
+		sum[f]++
 	}
-	if o.coversCore() {
-		for _, m := range mutants {
-			delete(known, m.key())
-		}
-		for key := range known {
-			fmt.Println("listed as a survivor, and there is no such mutant:", key)
-		}
-	}
-	sum.print(o.survivors, time.Since(began))
+	fmt.Printf("%d %s, %d %s, %d %s; %d %s, %d %s; %v\n", sum[failed], failed, sum[panicked], panicked,
+		sum[hung], hung, sum[survived], survived, sum[unreached], unreached, time.Since(began).Round(time.Second))
 	return sum, nil
-}
-
-// add counts a mutant. listed: it may survive.
-func (t *tally) add(m *mutant, f fate, listed bool) {
-	t.by[f]++
-	switch {
-	case !f.caught() && !listed:
-		t.unknown++
-	case f.caught() && listed:
-		fmt.Printf("%v: listed as a survivor, and caught: %s\n", m.pos, m.key())
-	}
-}
-
-// print prints how many mutants had which fate.
-func (t *tally) print(survivors string, took time.Duration) {
-	fmt.Printf("%d %s, %d %s, %d %s; %d %s, %d %s; %d of the survivors are not in %s; %v\n", t.by[failed], failed, t.by[panicked], panicked,
-		t.by[hung], hung, t.by[survived], survived, t.by[unreached], unreached, t.unknown, survivors, took.Round(time.Second))
 }

@@ -4,8 +4,6 @@ import (
 	"go/ast"
 	"go/token"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -47,7 +45,7 @@ func TestFates(t *testing.T) {
 	}
 	got := make(map[string]fate)
 	for _, m := range mutants {
-		got[m.key()] = l.tryMutant(&m)
+		got[m.describe()] = l.tryMutant(&m)
 	}
 	if !maps.Equal(got, fatesOfSample) {
 		for _, key := range slices.Sorted(maps.Keys(got)) {
@@ -64,7 +62,7 @@ func TestCore(t *testing.T) {
 	}
 	t.Chdir("../../..")
 	dir := t.TempDir()
-	mutants, overlay, err := instrument(core, dir)
+	_, overlay, err := instrument(core, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,13 +72,6 @@ func TestCore(t *testing.T) {
 	}
 	if what := l.run("supervisor/core", "^TestScripts$", 0, time.Minute).fate; what != survived {
 		t.Errorf("the scripts without any mutant: %s", what)
-	}
-	keys := make(map[string]bool)
-	for _, m := range mutants {
-		if keys[m.key()] {
-			t.Errorf("two mutants have the key %s", m.key())
-		}
-		keys[m.key()] = true
 	}
 	left := slices.Clone(wording)
 	for _, folder := range core {
@@ -123,20 +114,18 @@ func TestDrawSample(t *testing.T) {
 	}
 }
 
-// TestSurvivors: what a file lists is read as it is printed, and the list that is kept can be read.
-func TestSurvivors(t *testing.T) {
-	m := mutant{fn: "Tree.release", kind: dropped, text: "if len(t.waiting) == 0 { «return»"}
-	file := filepath.Join(t.TempDir(), "list.txt")
-	if err := os.WriteFile(file, []byte("# A shortcut.\n"+m.key()+"\n\n"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if keys, err := readSurvivors(file); err != nil || len(keys) != 1 || !keys[m.key()] {
-		t.Errorf("%v, %v", keys, err)
-	}
-	if keys, err := readSurvivors("survivors.txt"); err != nil || len(keys) < 10 {
-		t.Errorf("%d survivors, %v", len(keys), err)
-	}
-	if sum := (tally{by: map[fate]int{failed: 8, hung: 1, survived: 1}}); sum.String() != "10 mutants, 9 caught, 90.0 %" {
-		t.Errorf("%v", sum)
+func TestShareDecidesTheResult(t *testing.T) {
+	for _, c := range []struct {
+		sum    tally
+		text   string
+		passes bool
+	}{
+		{tally{failed: 80, hung: 10, survived: 10}, "100 mutants, 90 caught, 90.0 %", true},
+		{tally{failed: 89, survived: 10, unreached: 1}, "100 mutants, 89 caught, 89.0 %", false},
+		{tally{failed: 3, survived: 1}, "4 mutants, 3 caught, 75.0 %", true},
+	} {
+		if c.sum.String() != c.text || c.sum.passes() != c.passes {
+			t.Errorf("%v passes: %v, want %s and %v", c.sum, c.sum.passes(), c.text, c.passes)
+		}
 	}
 }

@@ -72,7 +72,6 @@ func instrument(folders []string, dir string) (mutants []mutant, overlay string,
 		texts[at] = strings.Replace(switchSource, "package core", "package "+sources[0].file.Name.Name, 1)
 		switches = append(switches, at)
 	}
-	number(mutants)
 	for _, at := range switches {
 		texts[at] = strings.Replace(texts[at], "MUTANTS", fmt.Sprint(len(mutants)), 1)
 	}
@@ -126,18 +125,6 @@ var findGo = sync.OnceValue(func() error {
 	build.Default.GOROOT = strings.TrimSpace(string(root))
 	return nil
 })
-
-// number tells mutants apart that have the same key.
-func number(mutants []mutant) {
-	seen := make(map[string]int)
-	for i := range mutants {
-		m := &mutants[i]
-		key := m.key()
-		if seen[key]++; seen[key] > 1 {
-			m.text += fmt.Sprintf(" (%d)", seen[key])
-		}
-	}
-}
 
 func (f *finder) offset(p token.Pos) int { return f.pkg.fset.Position(p).Offset }
 
