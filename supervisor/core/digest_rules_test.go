@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -21,7 +22,7 @@ func TestDigestCoversChildrenThatHaveNeverStarted(t *testing.T) {
 }
 
 func TestDigestFollowsANameThatReturnsWhileItStops(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "t\n  p named=2", "start", "names t/p add=(a)", "settle", "restart t/p/a")
+	p := newPlayerAt(t, release.Level, "t\n  p named=2", "start", "names t/p add=(a)", "settle", "restart t/p/a")
 	for _, line := range []string{"names t/p remove=(a)", "names t/p add=(a)", "stopped t/p/a"} {
 		p.play(line)
 		p.expectDigestOfRestoredTree()

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -23,7 +24,7 @@ func TestWhichChangesOfAProgramKeepItsProcess(t *testing.T) {
 		"no container":          {func(p *tree.Program) { p.Container = nil }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env, after, untouched := stepEnv{level: NewestLevel}, newProgram(), newProgram()
+			env, after, untouched := stepEnv{level: release.Level}, newProgram(), newProgram()
 			c.change(after)
 			c.change(untouched)
 			if got := env.sameProgram(newProgram(), after); got != c.want {
@@ -196,7 +197,7 @@ func TestNewProgramOfAJobCancelsAWaitingRunWithArguments(t *testing.T) {
 func TestFinishedNamedInstanceRunsAgainOnlyIfItBecomesPermanent(t *testing.T) {
 	const spec = "t\n  p named=2 "
 	for settings, want := range map[string]string{"transient run=2": "finished", "permanent": "pending"} {
-		p := newPlayerAt(t, NewestLevel, spec+"transient", "start", "names t/p add=(a)", "settle", "exit t/p/a")
+		p := newPlayerAt(t, release.Level, spec+"transient", "start", "names t/p add=(a)", "settle", "exit t/p/a")
 		p.edit(spec + settings)
 		p.expect(want, p.child("t/p/a").Phase)
 	}

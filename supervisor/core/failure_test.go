@@ -3,11 +3,13 @@ package core
 import (
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // newBootedTree starts the tree t at the newest level. Semicolons separate the lines of its spec.
 func newBootedTree(t *testing.T, lines string) player {
-	return newPlayerAt(t, NewestLevel, strings.ReplaceAll(lines, "; ", "\n  "), "boot")
+	return newPlayerAt(t, release.Level, strings.ReplaceAll(lines, "; ", "\n  "), "boot")
 }
 
 func TestCrashIsCountedOnceIfItsNodeReportsARestartForIt(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 // compactHistory is the history of a child in an in-process supervisor. It has a short form of the first
 // two decisions: the child starts, and the child is up. Most children have no other history, and two
 // full decisions would take ten times the memory. So the full decisions are built on request. A tree in
-// a cluster does not use this type, since its State must have everything.
+// a cluster does not use this type, since its State must have everything. Repeated decisions are not merged here.
 type compactHistory struct {
 	start, up shortStamp
 	pid       int

@@ -29,13 +29,40 @@ func TestOpeningsTellWhatWasDecided(t *testing.T) {
 	step(tree.ChildEvent{Path: "shop/stopped", Epoch: short.nodes.byPath["shop/stopped"].life.Epoch, Type: tree.EventExited})
 	step(tree.Start{Path: "shop/stopped"}) // again without a name
 	up("shop/stopped")
-	for range HistoryLimit + 4 { // more than is remembered
+	for range foldFrom/2 - 2 { // the full history would merge more
 		step(tree.ChildEvent{Path: "shop/fails", Epoch: short.nodes.byPath["shop/fails"].life.Epoch, Type: tree.EventCrashed})
 		up("shop/fails")
 	}
 	up("shop/late") // with a budget that others have spent from
 	if o := short.journal.compactHistories[short.nodes.byPath["shop/quiet"].ord]; o.later != nil {
 		t.Errorf("a child that only began remembers %d decisions as a whole", len(o.later.kept))
+	}
+}
+
+// A tree in a cluster merges repeated decisions. The library's Why lists the newest ones, each by itself.
+func TestCompactHistoryKeepsTheNewestDecisions(t *testing.T) {
+	short, _ := newCompactAndFullTrees(tree.OneForOne, tree.RestartPolicy{MaxRestarts: 40, MaxSeconds: time.Hour}, "a")
+	var all []tree.Decision
+	step := func(in tree.Input) {
+		t.Helper()
+		index := short.at.Index + 1
+		ds, err := short.Step(in, tree.Stamp{Index: index, Time: time.Duration(index)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range ds {
+			if d.Path == "shop/a" {
+				all = append(all, d.InWords())
+			}
+		}
+		if got, want := short.History("shop/a"), lastN(all, HistoryLimit); !slices.Equal(got, want) {
+			t.Fatalf("after %+v:\n%+v, not\n%+v", in, got, want)
+		}
+	}
+	step(tree.Start{Path: "shop"})
+	for range HistoryLimit + 4 {
+		step(tree.ChildEvent{Path: "shop/a", Epoch: short.nodes.byPath["shop/a"].life.Epoch, Type: tree.EventStarted, PID: 7})
+		step(tree.ChildEvent{Path: "shop/a", Epoch: short.nodes.byPath["shop/a"].life.Epoch, Type: tree.EventCrashed})
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -20,7 +21,7 @@ type libraryTrees struct {
 // makeLocal gives trees from NewTree the node and the level of a Local.
 func makeLocal(trees ...*Tree) {
 	for _, t := range trees {
-		t.host, t.level = LocalNode, NewestLevel
+		t.host, t.level = LocalNode, release.Level
 	}
 }
 

@@ -4,11 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
 func TestSecondPauseOfAPathIsRefused(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "t\n  a", "boot", "rest t/a")
+	p := newPlayerAt(t, release.Level, "t\n  a", "boot", "rest t/a")
 	p.expectRefusal(tree.Pause{Path: "t/a", By: "bob"}, "already")
 }
 
@@ -26,7 +27,7 @@ func TestPhaseOfAWorkerAroundAPause(t *testing.T) {
 		"the resume takes a worker off its draining node": {alone, "rest t/a, wake t/a draining=(n1)", "stopping"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := newPlayerAt(t, NewestLevel, strings.ReplaceAll(c.file, "; ", "\n  "), "boot")
+			p := newPlayerAt(t, release.Level, strings.ReplaceAll(c.file, "; ", "\n  "), "boot")
 			p.playHistory(c.steps)
 			p.expect(c.want, p.inspect("t/a").Phase())
 		})
@@ -34,14 +35,14 @@ func TestPhaseOfAWorkerAroundAPause(t *testing.T) {
 }
 
 func TestStartThatAlreadyWaitsForTheResumeIsNotPostponedAgain(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "t\n  a", "boot", "restart t/a", "rest t/a")
+	p := newPlayerAt(t, release.Level, "t\n  a", "boot", "restart t/a", "rest t/a")
 	before := len(p.tree.History("t/a"))
 	p.edit("t\n  a run=2")
 	p.expect("0", len(p.tree.History("t/a"))-before)
 }
 
 func TestGroupRestartWaitsForAPausedWorkerThatIsStopping(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "t one_for_all\n  a\n  b", "boot", "stop t/b", "rest t/b", "crash t/a")
+	p := newPlayerAt(t, release.Level, "t one_for_all\n  a\n  b", "boot", "stop t/b", "rest t/b", "crash t/a")
 	p.expect("true", p.inspect("t/a").Queued())
 	p.play("stopped t/b")
 	p.expect("false", p.inspect("t/a").Queued())
@@ -49,7 +50,7 @@ func TestGroupRestartWaitsForAPausedWorkerThatIsStopping(t *testing.T) {
 
 func TestWorkerThatChangedDuringAPauseKeepsItsNodeUnlessItsPlacementChanged(t *testing.T) {
 	for change, want := range map[string]string{"run=2": "starting", "needs=ssd": "pending"} {
-		p := newPlayerAt(t, NewestLevel, "t\n  a", "boot", "rest t/a")
+		p := newPlayerAt(t, release.Level, "t\n  a", "boot", "rest t/a")
 		p.edit("t\n  a " + change)
 		p.play("wake t/a", "stopped t/a")
 		p.expect(want, p.inspect("t/a").Phase())
@@ -57,7 +58,7 @@ func TestWorkerThatChangedDuringAPauseKeepsItsNodeUnlessItsPlacementChanged(t *t
 }
 
 func TestResumedWorkerRestartsWithTheNextRestartOfADependency(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "t after=base\n  a", "dependency base begun=1 up", "start", "settle")
+	p := newPlayerAt(t, release.Level, "t after=base\n  a", "dependency base begun=1 up", "start", "settle")
 	p.play("rest t/a", "dependency base begun=2", "wake t/a")
 	p.expect("running", p.inspect("t/a").Phase())
 	p.play("dependency base begun=3")
@@ -65,7 +66,7 @@ func TestResumedWorkerRestartsWithTheNextRestartOfADependency(t *testing.T) {
 }
 
 func TestResumeEndsASupervisorOnlyIfASignificantChildEndedDuringThePause(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "t auto_shutdown=any\n  a transient significant\n  b", "boot", "rest t", "wake t")
+	p := newPlayerAt(t, release.Level, "t auto_shutdown=any\n  a transient significant\n  b", "boot", "rest t", "wake t")
 	p.play("rest t", "exit t/a")
 	p.expect("running", p.inspect("t/b").Phase())
 	p.play("wake t", "settle")
@@ -74,7 +75,7 @@ func TestResumeEndsASupervisorOnlyIfASignificantChildEndedDuringThePause(t *test
 
 func TestEndOfASignificantChildCountsOnlyAtTheFirstResume(t *testing.T) {
 	const children = "\n  a transient significant\n  b transient significant"
-	p := newPlayerAt(t, NewestLevel, "t auto_shutdown=all"+children, "boot", "rest t", "exit t/a", "wake t")
+	p := newPlayerAt(t, release.Level, "t auto_shutdown=all"+children, "boot", "rest t", "exit t/a", "wake t")
 	p.edit("t auto_shutdown=any" + children)
 	p.play("rest t", "wake t")
 	p.expect("running", p.inspect("t/b").Phase())

@@ -3,6 +3,7 @@ package core
 import (
 	"testing"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -54,7 +55,7 @@ func TestBackends(t *testing.T) {
 
 func TestCloseListenAppliesOnlyToATreeWithAFixedPort(t *testing.T) {
 	for listen, want := range map[int]string{0: "false false", 3000: "true true"} {
-		p := newPlayerAt(t, NewestLevel, "shop\n  a", "start")
+		p := newPlayerAt(t, release.Level, "shop\n  a", "start")
 		spec, _ := parseSpec("shop\n  a port=80")
 		spec.Children[0].Program.Ports[0].Listen = listen
 		p.must(tree.Edit{Spec: spec, By: "ann"})
@@ -66,7 +67,7 @@ func TestCloseListenAppliesOnlyToATreeWithAFixedPort(t *testing.T) {
 }
 
 func TestFixedPortsStayClosedAfterAnApplyWithoutThem(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "shop\n  a", "start")
+	p := newPlayerAt(t, release.Level, "shop\n  a", "start")
 	p.tree.closesListen = true
 	p.tree.CloseListen()
 	p.expect("true", p.tree.ClosesListen())

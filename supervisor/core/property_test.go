@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
@@ -19,7 +20,7 @@ var allNodes = []string{"n1", "n2", "n3", "n4"}
 // hold after each input, and once the faults stop it comes to run.
 func TestProperties(t *testing.T) {
 	var levels []*reach.Counter
-	for level := range NewestLevel + 1 {
+	for level := range release.Level + 1 {
 		levels = append(levels, reach.NewCounter(t, fmt.Sprint("trees at level ", level)))
 	}
 	reach.Check(t, func(rt *rapid.T) {
@@ -78,7 +79,7 @@ func (w *walk) random(rt *rapid.T) {
 		w.now += timeSteps.Draw(rt, "pause")
 		w.refresh()
 		if rapid.IntRange(0, 3).Draw(rt, "raise") == 0 {
-			w.level = max(w.level, rapid.IntRange(1, NewestLevel).Draw(rt, "level"))
+			w.level = max(w.level, rapid.IntRange(1, release.Level).Draw(rt, "level"))
 			w.tree.SetLevel(w.level)
 		}
 	case 10:

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -404,13 +405,10 @@ func (r *rig) drawInput(rt *rapid.T) tree.Input {
 // underPath tells whether path is at or below top.
 func underPath(path, top string) bool { return path == top || strings.HasPrefix(path, top+"/") }
 
-// NewestLevel is fsm.MaxLevel. It is set in newest_level_test.go.
-var NewestLevel int
-
 // drawLevel draws a level from lowest on. The newest level gets at least half of the cases.
 func drawLevel(rt *rapid.T, lowest int) int {
 	if rapid.Bool().Draw(rt, "newest level") {
-		return NewestLevel
+		return release.Level
 	}
-	return rapid.IntRange(lowest, NewestLevel).Draw(rt, "level")
+	return rapid.IntRange(lowest, release.Level).Draw(rt, "level")
 }

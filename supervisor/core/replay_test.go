@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
@@ -23,7 +24,7 @@ func TestReplay(t *testing.T) {
 			w.random(rt)
 		}
 		for _, e := range w.log {
-			inputs.CountIf(e.level == NewestLevel)
+			inputs.CountIf(e.level == release.Level)
 		}
 		want := encode(rt, w.tree)
 		first := replay(rt, spec, w.log, false)

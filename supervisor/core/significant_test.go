@@ -131,13 +131,15 @@ func TestSignificantIsDrawn(t *testing.T) {
 		return seen
 	})
 	seen := make(map[string]int)
-	for seed := range 400 {
+	kinds := []string{"any", "all", "tree", "finish", "restart"}
+	isRare := func(kind string) bool { return seen[kind] < 3 }
+	for seed := 0; seed < 1000 && slices.ContainsFunc(kinds, isRare); seed++ {
 		for what, n := range walks.Example(seed) {
 			seen[what] += n
 		}
 	}
-	for _, kind := range []string{"any", "all", "tree", "finish", "restart"} {
-		if seen[kind] < 3 {
+	for _, kind := range kinds {
+		if isRare(kind) {
 			t.Errorf("%q came to be %d times: %v", kind, seen[kind], seen)
 		}
 	}

@@ -2,6 +2,8 @@ package core
 
 import (
 	"testing"
+
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 const migrationAndClient = "m transient; web starts_after=m:finished"
@@ -36,13 +38,13 @@ func TestStepEndsTheKeptRunsThatItHasStopped(t *testing.T) {
 }
 
 func TestEarlyRetryEndsTheBackoffAtTheNewestLevel(t *testing.T) {
-	p := newPlayerAt(t, NewestLevel, "t\n  a max_restarts=0 on_exhausted=10s retry_max=1m", "boot", "crash t/a")
+	p := newPlayerAt(t, release.Level, "t\n  a max_restarts=0 on_exhausted=10s retry_max=1m", "boot", "crash t/a")
 	p.play("at 1s", "retry t/a", "settle now")
 	p.expect("running", p.child("t/a").Phase)
 }
 
 func TestTickStopsAnOverdueRunAtTheNewestLevel(t *testing.T) {
-	p := newJobOnItsNode(t, NewestLevel, "timeout=1m")
+	p := newJobOnItsNode(t, release.Level, "timeout=1m")
 	p.play("at 1m", "tick t/j")
 	p.expect("stopping", p.child("t/j").Phase)
 }

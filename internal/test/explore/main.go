@@ -8,11 +8,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/release"
 )
 
 // rulesLevel is the level of the cluster's rules that the trees follow.
-var rulesLevel = fsm.MaxLevel
+var rulesLevel = release.Level
 
 func main() {
 	flag.IntVar(&rulesLevel, "level", rulesLevel, "the level of the cluster's rules")

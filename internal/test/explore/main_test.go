@@ -13,25 +13,33 @@ import (
 // TestScopes explores the nearest worlds of each scope, and with SELFWARE_EXPLORE all that
 // "make explore" does in those scopes that have this in their names.
 func TestScopes(t *testing.T) {
-	limits, only := []int{60}, os.Getenv("SELFWARE_EXPLORE")
-	if only != "" {
-		limits = []int{300, 0}
+	switch only := os.Getenv("SELFWARE_EXPLORE"); {
+	case only != "":
+		exploreScopes(t, only, 300)
+		exploreScopes(t, only, 0)
+	case testing.Short():
+		exploreScopes(t, "", 60)
+	default: // docs/internals/checks.md says why this is enough for CI
+		exploreScopes(t, "", 1000)
+		exploreScopes(t, "alone", 0)
 	}
-	for _, limit := range limits {
-		var sum report
-		explore(match(shallow(), only), func(sc *scope) report { return sc.search(limit) }, func(r report) {
-			sum.states, sum.steps = sum.states+r.states, sum.steps+r.steps
-			if r.broken != nil {
-				t.Fatalf("%v\n%v\n%s", r.String(), r.broken, strings.Join(r.story, "\n"))
-			}
-			if r.steps == 0 {
-				t.Errorf("the scope %s has no transition", r.name)
-			}
-		})
-		t.Logf("%d states, %d transitions", sum.states, sum.steps)
-		if sum.states == 0 {
-			t.Errorf("no scope has %q in its name", only)
+}
+
+// exploreScopes visits at most limit states of each scope that has the text only in its name. A limit of 0 visits all.
+func exploreScopes(t *testing.T, only string, limit int) {
+	var sum report
+	explore(match(shallow(), only), func(sc *scope) report { return sc.search(limit) }, func(r report) {
+		sum.states, sum.steps = sum.states+r.states, sum.steps+r.steps
+		if r.broken != nil {
+			t.Fatalf("%v\n%v\n%s", r.String(), r.broken, strings.Join(r.story, "\n"))
 		}
+		if r.steps == 0 {
+			t.Errorf("the scope %s has no transition", r.name)
+		}
+	})
+	t.Logf("%d states, %d transitions", sum.states, sum.steps)
+	if sum.states == 0 {
+		t.Errorf("no scope has %q in its name", only)
 	}
 }
 

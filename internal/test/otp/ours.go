@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -54,7 +54,7 @@ func play(t *trace) (m *machine, loose map[int]bool) {
 	if err != nil {
 		panic(err) // draw gives trees that are valid
 	}
-	sup.SetLevel(fsm.MaxLevel)
+	sup.SetLevel(release.Level)
 	m = &machine{tree: sup, paths: []string{treeName}, shutdowns: make(map[string]int)}
 	t.walk(func(_ int, path string, _ child) { m.paths = append(m.paths, path) })
 	m.epochs, m.fails = make([]tree.Epoch, len(m.paths)), make([]int, len(m.paths))
