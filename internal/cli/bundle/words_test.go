@@ -28,7 +28,7 @@ func TestVocabularyReference(t *testing.T) {
 	word, verb := regexp.MustCompile(`[a-z][a-z0-9]*`), regexp.MustCompile(`%[-+#.\[\]\d]*\w`)
 	for line := range strings.Lines(string(list)) {
 		pkg, file, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if !speakers.MatchString(pkg) || slices.Contains([]string{"bench", "importer", "web"}, filepath.Base(pkg)) {
+		if !speakers.MatchString(pkg) || slices.Contains([]string{"importer", "web"}, filepath.Base(pkg)) {
 			continue
 		}
 		for _, w := range word.FindAllString(strings.ToLower(filepath.Base(file)+" "+verb.ReplaceAllString(textsIn(t, file), " ")), -1) {
