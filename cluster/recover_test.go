@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 )
 
@@ -178,6 +179,7 @@ func TestRemovedVotersComeBack(t *testing.T) {
 // TestJoinTokenProvesNoRecovery: a machine at the address of a stopped voter has the join token, and no other key. It may
 // claim to be that voter, which the others do not know just after their reboot.
 func TestJoinTokenProvesNoRecovery(t *testing.T) {
+	need.NotShort(t)
 	for _, id := range []string{"x", "n3"} {
 		inLab(t, func(l *lab) {
 			nodes, _ := l.threeWithKeys()
@@ -204,6 +206,7 @@ func TestJoinTokenProvesNoRecovery(t *testing.T) {
 // TestRemovedMachineStopsNobody: somebody runs recover on a machine that is no longer a member. The healthy cluster still
 // dials its address, and after a reboot its replicas are empty, or show the machine as a member.
 func TestRemovedMachineStopsNobody(t *testing.T) {
+	need.NotShort(t)
 	tests := []struct {
 		name                                   string
 		leaves, isNameReused, removesTheOthers bool

@@ -40,7 +40,7 @@ func TestRuns(t *testing.T) {
 		{"etcd-lock-pause", "fenced", "freeze-node,partition-one,partition-leader,pause-keeper", "fast", "60s"},
 		{"ports", "ports", "move-child,freeze-node:server,partition-one-way:server+kill-relay:server", "fast", "24s"},
 	}
-	if os.Getenv("SELFWARE_TEST_ALL") == "" {
+	if !need.IsTestAll() {
 		runs = runs[:1]
 		runs[0].nemesis, runs[0].time = "kill-leader,partition-halves", "38s"
 	}

@@ -12,16 +12,20 @@ logs=bin/test-all
 # shellcheck source=scripts/lib/suites.sh
 . scripts/lib/suites.sh
 
-# With this variable, the tests that "make test-ci" leaves out for their length run too.
+# With this variable, tests run at their full size, and those that call need.TestAll run too.
 export SELFWARE_TEST_ALL=1
 
 run_make() { make --no-print-directory GO="$go" ONLY= "$@"; }
 go_run() { $go run "$@"; }
+go_test() { scripts/go-test.sh -vet=off -count=1 -timeout 60m "$@"; }
+
+# All tests of the product's packages, except the two that the simulation's row runs on its exact runtime.
+test_product() { go_test -p 3 -parallel 4 $($go list ./... | grep -v -E '/(internal/test|jepsen-lite)(/|$)|selfware/(cluster|gossip)$'); }
 
 # The packages of the test tools, except those that another suite runs.
 test_tools() {
 	local own_group='/(e2e|compat|leasemodel|lint|jepsen-lite|(cgroup|daemon|https|machine|mirror|monitor|net|script|sim|ssh|systemd)test)$'
-	scripts/go-test.sh -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
+	go_test $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
 # lose_each_disk runs chaos-lose-disk.sh on a new cluster.

@@ -27,7 +27,7 @@ if [ "$needed" = unknown ]; then
 	exit 2
 fi
 # The other suites with Docker start a daemon of their own.
-case ${wanted#test-} in ci | tools | bugs* | chaos-scripts | systemd | packages) uses_docker=true ;; esac
+case ${wanted#test-} in ci | tools | long-tests | real-nodes | bugs* | chaos-scripts | systemd | packages) uses_docker=true ;; esac
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 
 say() { printf 'test-deps: %s\n' "$*" >&2; }

@@ -61,6 +61,7 @@ test_as_root() {
 share_cache() { cp -a -l -n "$work/root/root/.cache" "$work/newcomer/home/newcomer/"; chroot "$work/newcomer" chown -R newcomer: /home/newcomer; }
 
 all_groups() {
+	group 'download' make --no-print-directory GO="$go" download || return
 	group 'minimal Debian' build_roots || return
 	group 'make test as root, empty caches' test_as_root
 	group 'make demo as a user, empty caches' run_as newcomer "$(declare -f try_demo); try_demo demo.log"

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -105,6 +106,7 @@ func keys(n int) string {
 
 // TestManyChildren reads a tree of the largest size, and one with a child more.
 func TestManyChildren(t *testing.T) {
+	need.NotShort(t)
 	var b strings.Builder
 	b.WriteString("name: many\nchildren:\n")
 	for i := range tree.MaxChildren {

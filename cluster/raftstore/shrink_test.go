@@ -73,7 +73,7 @@ func TestShrinkFails(t *testing.T) {
 // TestShrinkOutlivesAPowerCut: the smaller file is synced before it takes the other's
 // place, and its folder after that, before anything is written to it.
 func TestShrinkOutlivesAPowerCut(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	strace, err := exec.LookPath("strace")
 	if err != nil {
 		t.Skip("needs the program strace")

@@ -95,7 +95,7 @@ func TestWithoutToken(t *testing.T) {
 
 // TestRedis runs the script as its first lines say.
 func TestRedis(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	need.Program(t, "redis-server", "redis-cli")
 	sock := filepath.Join(t.TempDir(), "redis")
 	server := exec.Command("redis-server", "--port", "0", "--unixsocket", sock, "--save", "", "--dir", t.TempDir())

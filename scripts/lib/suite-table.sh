@@ -17,15 +17,15 @@ containers='runc busybox-static iproute2 tini wireguard-go'
 docker='docker.io docker-compose'
 erlang='erlang-base erlang-src'
 orders='postgresql redis-server gunicorn python3-redis python3-psycopg2'
-everyday="$containers restic nftables iptables docker-registry ${SELFWARE_TEST_ALL:+tcsh fish zsh}"
+everyday="$containers restic nftables iptables docker-registry"
 tools="$everyday $docker $erlang gcc libc6-dev git curl jq procps python3 systemd strace redis-server nginx-light knot php-fpm
-	xfsprogs e2fsprogs bzip2 xz-utils zstd debootstrap ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
+	xfsprogs e2fsprogs bzip2 xz-utils zstd debootstrap ${SELFWARE_TEST_ALL:+tcsh fish zsh ufw firewalld dbus-daemon}"
 # Debian has user-mode-linux for x86 only.
 uml=$([ "$(uname -m)" != x86_64 ] || echo user-mode-linux)
 
 code=':!docs :(exclude,glob)*.md :!examples/README.md'
 # A suite's own row always counts, so a change to the rest of this table or to the groups of CI need not repeat the suite.
-not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh :!scripts/lib/searches.sh'
+not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh'
 scripts="scripts $not_runners"
 core='tree supervisor'
 cluster="$core placement fsm cluster gossip node internal/node internal/agent internal/decide internal/model internal/test/lab"
@@ -36,10 +36,12 @@ importer='internal/compose internal/model spec'
 mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
 	internal/decide/mirror* internal/decide/volume*'
 
-suite test 4 "$everyday" .
-suite test-ci 17 "$tools" .
-when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code"
-suite lint 1 '' .
+suite long-tests 15 "$tools" . test_product
+suite simulation 12 '' "$cluster internal/relay internal/storage internal/leader internal/test/simtest" scripts/test-simulation.sh
+suite real-nodes/e2e 15 "$tools" "$code" go_test -parallel 6 ./internal/test/e2e
+suite real-nodes/jepsen 8 "$tools" "$cluster $processes $commands $images internal/relay jepsen-lite" go_test ./jepsen-lite
+when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code" scripts/test-fresh.sh
+suite scripts 1 git 'Makefile scripts internal/test/scripttest' go_test ./internal/test/scripttest
 when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer internal/relay internal/test/compat"
 suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
@@ -64,7 +66,8 @@ suite chaos-scripts/faults 16 "$tools" "$chaos_paths" chaos_faults
 suite chaos-scripts/random 8 "$tools" "$chaos_paths" chaos_random
 suite test-cgroup 2 "$uml $containers procps python3" "$processes internal/node internal/agent internal/status/usage internal/network internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes internal/node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
-when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug"
+when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug" \
+	go_run ./internal/test/bug/hunt -machines
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
 suite test-ports 13 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster $images internal/relay examples internal/test/daemontest"
@@ -125,4 +128,6 @@ suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lit
 suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1
 
 # A row without paths is not part of "make test-all".
+suite test 4 "$everyday" ''
+suite test-ci 6 "$tools" ''
 suite bench 60 "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''

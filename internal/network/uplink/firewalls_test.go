@@ -137,7 +137,6 @@ func (l lab) isolateFolders(folders ...string) {
 }
 
 func TestUfw(t *testing.T) {
-	need.CI(t)
 	need.TestAll(t)
 	need.Program(t, "ufw")
 	runInLab(t, func(l lab) {
@@ -180,7 +179,6 @@ func (l lab) startFirewalld() *exec.Cmd {
 }
 
 func TestFirewalld(t *testing.T) {
-	need.CI(t)
 	need.TestAll(t)
 	need.Program(t, "firewalld", "dbus-daemon")
 	runInLab(t, func(l lab) {

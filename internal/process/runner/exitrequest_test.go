@@ -147,7 +147,7 @@ func TestExitRequestOutlivesTheRunner(t *testing.T) {
 
 // TestExitRequestFromSystemdNotify: a shell script can use systemd-notify, as Debian ships it.
 func TestExitRequestFromSystemdNotify(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	need.Program(t, "systemd-notify")
 	g := newRig(t, Config{})
 	g.start(Spec{Argv: []string{"sh", "-c", `systemd-notify X_SELFWARE="finish: all files are in" && exit 3; exit 1`}, Notify: true})

@@ -17,7 +17,7 @@ import (
 // TestNotifyOfOtherPrograms: what Debian ships, unmodified: READY, STATUS and STOPPING from
 // all of them, EXTEND_TIMEOUT_USEC from knot, WATCHDOG from php-fpm.
 func TestNotifyOfOtherPrograms(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	t.Run("systemd-notify", func(t *testing.T) {
 		need.Program(t, "systemd-notify")
 		g := newRig(t, Config{})

@@ -84,7 +84,7 @@ func TestReloadingAndErrno(t *testing.T) {
 
 // TestBarrier: when systemd-notify returns, what it has said is known.
 func TestBarrier(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	need.Program(t, "systemd-notify")
 	g, w := newRig(t, Config{}), speaking(t, "systemd-notify --status=first; echo $? > code; exec sleep 1000")
 	g.start(w.Spec)

@@ -65,7 +65,7 @@ func TestReloadByCommand(t *testing.T) {
 }
 
 func TestReloadWaitsForReady(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	need.Program(t, "systemd-notify")
 	s, g := newStage(t), newRig(t, Config{})
 	spec := s.child(Hooks{Reload: shellHooks("rm -f told; kill -HUP $MAINPID; until [ -e told ]; do sleep 0.01; done")})

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // threads reads the number of threads of this process.
@@ -32,6 +33,7 @@ func threads(t testing.TB) int {
 }
 
 func TestFiveHundredChildren(t *testing.T) {
+	need.NotShort(t)
 	g := newRig(t, Config{})
 	const children = 500
 	g.start(Spec{Key: "first", Name: "first", Argv: []string{"true"}})

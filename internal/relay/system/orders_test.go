@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/tree"
 )
@@ -233,6 +234,7 @@ func (n *realNode) checkPort() {
 
 // TestPortWorksAfterEveryOrder runs every sequence of three steps, and then stops and starts the child.
 func TestPortWorksAfterEveryOrder(t *testing.T) {
+	need.NotShort(t)
 	steps := []struct {
 		name string
 		do   func(*realNode)

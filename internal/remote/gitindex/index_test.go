@@ -30,7 +30,7 @@ func TestTrackedDatabaseThatHasChanged(t *testing.T) {
 }
 
 func TestEveryFormatOfGitsIndex(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("needs the program git")
 	}

@@ -113,7 +113,7 @@ func TestEachBlobOfALayoutIsVerified(t *testing.T) {
 }
 
 func TestEveryCompressionIsRead(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	for _, program := range []string{"gzip", "bzip2", "xz", "zstd"} {
 		t.Run(program, func(t *testing.T) {
 			need.Program(t, program)
@@ -145,7 +145,7 @@ func TestEveryCompressionIsRead(t *testing.T) {
 }
 
 func TestFilterOfXZIsNotCalledDamage(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	need.Program(t, "xz")
 	packed, err := exec.Command("xz", "--x86", "--lzma2=preset=0", "--stdout", "doc.go").Output()
 	check(t, err)

@@ -40,7 +40,7 @@ func imageWithVersion(t *testing.T, version string) imagetest.Image {
 }
 
 func TestImageStaysPinnedUntilItIsPulled(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	w := newImageWorld(t)
 	registry := imagetest.Serve(t, nil)
 	t.Setenv("DOCKER_CONFIG", registry.DockerConfig)
@@ -78,7 +78,7 @@ func TestImageStaysPinnedUntilItIsPulled(t *testing.T) {
 }
 
 func TestOperatorPlansWithTheImageOfTheRegistry(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	w := newImageWorld(t)
 	registry := imagetest.Serve(t, nil)
 	t.Setenv("DOCKER_CONFIG", registry.DockerConfig)

@@ -32,7 +32,6 @@ func canClone(t *testing.T, dir string) bool {
 }
 
 func TestFilesAreClonedOnXFS(t *testing.T) {
-	need.CI(t)
 	need.TestAll(t)
 	need.Root(t)
 	need.Program(t, "mkfs.xfs")

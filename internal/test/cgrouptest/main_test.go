@@ -19,6 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 //go:embed testdata/init
@@ -26,10 +27,10 @@ var initScript []byte
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	switch os.Getenv("SELFWARE_UML") {
-	case "":
+	switch {
+	case !need.IsLab():
 		fmt.Println("needs make test-cgroup")
-	case "guest":
+	case os.Getenv("SELFWARE_LAB") == "guest":
 		m.Run()
 	default:
 		if err := runGuest(); err != nil {

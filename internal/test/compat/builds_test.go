@@ -140,7 +140,7 @@ func inNamespaces(t *testing.T, builds func() (now build)) bool {
 }
 
 // whole tells whether everything is to be tested, or the short form of it.
-func whole() bool { return os.Getenv("SELFWARE_COMPAT") != "" || need.IsTestAll() }
+func whole() bool { return need.IsLab() || need.IsTestAll() }
 
 // slowInShortForm returns the interval between a client's requests. It is four times as long in the short
 // form, because serving the clients takes most of the processor time of these tests.

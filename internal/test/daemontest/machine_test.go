@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // binaryVar names the selfware-node for the tests inside the namespaces.
@@ -19,7 +20,7 @@ const binaryVar = "SELFWARE_DAEMONS_BINARY"
 
 func TestMain(m *testing.M) {
 	switch {
-	case os.Getenv("SELFWARE_DAEMONS") == "":
+	case !need.IsLab():
 		fmt.Println("needs make test-daemons, make test-ports, make test-backups or make test-app")
 	case os.Getenv(binaryVar) != "" && os.Getpid() == 1:
 		m.Run()

@@ -53,9 +53,7 @@ func TestHistories(t *testing.T) {
 		playOrder(t, text)
 		return
 	}
-	if os.Getenv("SELFWARE_DEPLOYS") == "" {
-		t.Skip("needs make test-deploys")
-	}
+	need.Lab(t, "test-deploys")
 	s := newSearch(t)
 	if *stepsText != "" {
 		s.judgeText(t, "steps", *stepsText)

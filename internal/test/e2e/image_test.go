@@ -43,5 +43,5 @@ func (d *composed) dockerfileWithoutCompiler() string {
 	if !found {
 		d.t.Fatalf("the Dockerfile does not have the lines %q and %q", firstStage, lastStage)
 	}
-	return arguments + firstStage + "COPY programs /out/usr/local/bin\n" + lastStage + steps
+	return arguments + firstStage + "COPY programs/selfware-node /out/usr/local/bin/\nCOPY programs/shopd /out/\n" + lastStage + steps
 }

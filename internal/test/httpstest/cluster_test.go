@@ -21,17 +21,16 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/view"
 )
-
-const suiteVariable = "SELFWARE_HTTPS"
 
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == witnessWord {
 		runWitness()
 	}
-	if os.Getenv(suiteVariable) != "" {
+	if need.IsLab() {
 		imagetest.RestartInNamespaces()
 	}
 	lab.Main(m)
@@ -52,9 +51,7 @@ func startCluster(t *testing.T, nodes int) *cluster {
 
 func startClusterAlone(t *testing.T, nodes int) *cluster {
 	t.Helper()
-	if os.Getenv(suiteVariable) == "" {
-		t.Skip("needs make test-https")
-	}
+	need.Lab(t, "test-https")
 	if !imagetest.HasOwnNetwork() {
 		t.Fatal("cannot create a network namespace; run the suite as root")
 	}

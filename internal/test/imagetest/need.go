@@ -8,10 +8,11 @@ import (
 	"github.com/selfware/selfware/internal/test/need"
 )
 
-// NeedContainers skips the test unless a node on this machine could run images. A test must not start containers in the
-// machine's own network; see [RerunInNamespaces] and [RestartInNamespaces].
+// NeedContainers skips the test under -short, and unless a node on this machine could run images. A test must not start
+// containers in the machine's own network; see [RerunInNamespaces] and [RestartInNamespaces].
 func NeedContainers(t testing.TB) {
 	t.Helper()
+	need.NotShort(t)
 	need.Root(t)
 	need.Program(t, "runc", "busybox", "unshare", "ip")
 	if unix.Access("/sys/fs/cgroup/cgroup.procs", unix.W_OK) != nil && unix.Access("/sys/fs/cgroup/unified/cgroup.procs", unix.W_OK) != nil {

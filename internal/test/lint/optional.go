@@ -60,7 +60,7 @@ func isUnwrap(literal *ast.InterfaceType) bool {
 	return len(methods) == 1 && len(methods[0].Names) == 1 && methods[0].Names[0].Name == "Unwrap"
 }
 
-// qualifiedName returns a type's name with the folder of its package, such as "agent.Renewer". It returns "" if e is
+// qualifiedName returns a type's name with the folder of its package, such as "fsm.Leveled". It returns "" if e is
 // not a name.
 func (s *source) qualifiedName(e ast.Expr) string {
 	switch e := e.(type) {

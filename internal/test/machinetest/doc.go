@@ -7,7 +7,7 @@
 // the laptop, and a private network with each other. The tests run commands over SSH, and cut a machine's power by
 // killing qemu.
 //
-// The tests need root on Debian for x86-64, and run only with SELFWARE_QEMU=1, which "make test-machines" sets.
+// The tests need root on Debian for x86-64, and run only with SELFWARE_LAB=1, which "make test-machines" sets.
 // They need two idle cores. Each machine has 1 GB of memory. Images come from files, certificates come from pebble, and apt
 // has a repository on the disk, without recommended packages.
 //

@@ -2,7 +2,6 @@ package machinetest
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
@@ -20,9 +19,7 @@ func TestMain(m *testing.M) { lab.Main(m) }
 // needMachines skips the test unless "make test-machines" runs it.
 func needMachines(t *testing.T) {
 	t.Helper()
-	if os.Getenv("SELFWARE_QEMU") == "" {
-		t.Skip("needs make test-machines")
-	}
+	need.Lab(t, "test-machines")
 	if runtime.GOARCH != "amd64" {
 		t.Skip("needs an x86-64 machine")
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if os.Getenv("SELFWARE_MONITORING") == "" {
+	if !need.IsLab() {
 		fmt.Println("needs make test-monitoring")
 		return
 	}

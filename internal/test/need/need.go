@@ -25,16 +25,8 @@ func Program(t testing.TB, names ...string) {
 	}
 }
 
-// CI leaves a test to "make test-ci", because it is slow or needs a program that "make test" does not install. Call it in the
-// test function itself, where scripts/test-ci.sh looks for it.
-func CI(t testing.TB) {
-	t.Helper()
-	if os.Getenv("SELFWARE_TEST_EVERYDAY") != "" {
-		t.Skip("needs make test-ci")
-	}
-}
-
-// NotShort skips the test under "go test -short".
+// NotShort skips the test under "go test -short", and so in "make test". Use it for a test that is slow, or needs a program
+// that "make test" does not install.
 func NotShort(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
@@ -59,6 +51,18 @@ func TestAll(t testing.TB) {
 	t.Helper()
 	if !IsTestAll() {
 		t.Skip("needs make test-all")
+	}
+}
+
+// IsLab reports whether a target of make that starts a lab, such as "make test-network", runs the test. These targets set
+// SELFWARE_LAB. Without it, "go test ./..." starts no virtual machines and no daemons.
+func IsLab() bool { return os.Getenv("SELFWARE_LAB") != "" }
+
+// Lab skips the test unless the lab's target of make runs it.
+func Lab(t testing.TB, target string) {
+	t.Helper()
+	if !IsLab() {
+		t.Skip("needs make " + target)
 	}
 }
 

@@ -19,5 +19,5 @@
 //   - That nothing is left after 1,000 restarts, and after a node has stopped or was killed.
 //
 // The tests need root, and the kernel's WireGuard or wireguard-go. "make test-ci" runs two short tests. The others run only with
-// SELFWARE_NETWORK=1, which "make test-network" sets.
+// SELFWARE_LAB=1, which "make test-network" sets.
 package nettest

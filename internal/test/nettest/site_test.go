@@ -53,9 +53,7 @@ type site struct {
 // needSuite skips the test unless "make test-network" runs it.
 func needSuite(t *testing.T) {
 	t.Helper()
-	if os.Getenv("SELFWARE_NETWORK") == "" {
-		t.Skip("needs make test-network")
-	}
+	need.Lab(t, "test-network")
 }
 
 // buildWithBug returns a binary that has the seeded bug which the environment names.

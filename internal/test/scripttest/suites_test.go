@@ -101,8 +101,8 @@ func TestRowsThatAreNotDueAreSkipped(t *testing.T) {
 // runSteps runs a script that uses files of scripts/lib, once after each change to a temporary folder.
 func runSteps(t *testing.T, libraries []string, script string, steps []step) {
 	t.Helper()
+	need.NotShort(t)
 	need.Program(t, "bash", "git", "flock", "go")
-	// The test reads the scripts itself, so that Go's cache of test results notices when they change.
 	testAll := "set -u; only=${ONLY-} logs=bin/test-all\n"
 	for _, name := range libraries {
 		text, err := os.ReadFile("../../../scripts/lib/" + name)

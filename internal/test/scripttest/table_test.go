@@ -40,7 +40,7 @@ func runBash(t *testing.T, script string, args ...string) []string {
 	return strings.Split(strings.TrimSuffix(string(out), "\n"), "\n")
 }
 
-// readFiles returns the content of the files that match a pattern. Go's cache of test results notices when they change.
+// readFiles returns the content of the files that match a pattern.
 func readFiles(t *testing.T, pattern string) (text string) {
 	t.Helper()
 	files, _ := filepath.Glob(filepath.Join(root, pattern)) // no pattern is malformed
@@ -57,8 +57,6 @@ func readFiles(t *testing.T, pattern string) (text string) {
 func readTable(t *testing.T) (rows []row) {
 	t.Helper()
 	need.Program(t, "bash", "make", "go")
-	readFiles(t, "Makefile")
-	readFiles(t, "scripts/lib/*.sh")
 	const script = `suite() { local IFS=$'\t'; [ -z "$4" ] || echo "$1$IFS$2$IFS${*:5}"; }; . scripts/lib/suite-table.sh`
 	for _, line := range runBash(t, script) {
 		fields := strings.Split(line, "\t")
@@ -176,7 +174,6 @@ func TestEachPatternOfTheTableMatchesAFile(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
 		t.Skip("needs a checkout")
 	}
-	readFiles(t, "scripts/lib/*.sh")
 	const script = `set -f; suite() { printf '%s\n' $4; case ${when-} in has_changed*) printf '%s\n' ${when#has_changed} ;; esac; }
 		. scripts/lib/suite-table.sh`
 	patterns := runBash(t, script)
@@ -189,6 +186,5 @@ func TestEachPatternOfTheTableMatchesAFile(t *testing.T) {
 		if files[0] == "" {
 			t.Errorf("%s in scripts/lib/suite-table.sh matches no file", pattern)
 		}
-		_, _ = os.Stat(filepath.Join(root, files[0])) // so that Go's cache of test results notices a move
 	}
 }

@@ -12,13 +12,12 @@ import (
 	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-const suiteVariable = "SELFWARE_SSH"
-
 func TestMain(m *testing.M) {
-	if os.Getenv(suiteVariable) != "" {
+	if need.IsLab() {
 		imagetest.RestartInNamespaces()
 	}
 	lab.Main(m)
@@ -26,9 +25,7 @@ func TestMain(m *testing.M) {
 
 // startMachines starts the nodes n1 to n3, whose sshd listens on 203.0.113.1 to 203.0.113.3.
 func startMachines(t *testing.T) {
-	if os.Getenv(suiteVariable) == "" {
-		t.Skip("run make test-ssh")
-	}
+	need.Lab(t, "test-ssh")
 	if !imagetest.HasOwnNetwork() {
 		t.Fatal("cannot create namespaces; run this suite as root")
 	}

@@ -8,5 +8,5 @@
 // Units that are installed stay when a new binary comes. What depends on the binary therefore runs
 // under the shipped unit and under that of the first release, testdata/released.service.
 //
-// It needs docker and root, and runs only with SELFWARE_SYSTEMD=1, as "make test-systemd" does.
+// It needs docker and root, and runs only with SELFWARE_LAB=1, as "make test-systemd" does.
 package systemdtest

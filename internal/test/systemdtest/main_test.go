@@ -14,13 +14,14 @@ import (
 
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // binary is the selfware-node that the machines get.
 var binary string
 
 func TestMain(m *testing.M) {
-	if os.Getenv("SELFWARE_SYSTEMD") == "" {
+	if !need.IsLab() {
 		fmt.Println("needs make test-systemd")
 		return
 	}

@@ -12,7 +12,7 @@ import (
 
 // TestImageThatFitsGetsItsSpace uses an image that is larger than the free space beside it.
 func TestImageThatFitsGetsItsSpace(t *testing.T) {
-	need.CI(t)
+	need.NotShort(t)
 	need.Root(t)
 	for _, mkfs := range []string{"mkfs.xfs", "mkfs.ext4"} {
 		t.Run(mkfs, func(t *testing.T) {

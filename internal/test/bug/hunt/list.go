@@ -36,7 +36,7 @@ func (b bug) inVolumeRun(finding string) bug {
 // inNetworkSuite returns b with a checker of P27, which runs on real nodes.
 func (b bug) inNetworkSuite(test string) bug {
 	b.promise, b.pkg, b.test, b.says = "P27", "internal/test/nettest", test, "P27: "
-	b.env, b.budget = []string{"SELFWARE_NETWORK=1"}, 6*time.Minute
+	b.env, b.budget = []string{"SELFWARE_LAB=1"}, 6*time.Minute
 	return b
 }
 

@@ -39,7 +39,7 @@ func huntOnMachines(chosen []bug) []result {
 	}
 	cmd := exec.Command("go", "test", "-trimpath", "-count=1", "-parallel", "3", "-timeout", "40m", "-v",
 		"-run", "^("+strings.Join(tests, "|")+")$", "./internal/test/systemdtest")
-	cmd.Env = append(os.Environ(), "SELFWARE_SYSTEMD=1", seeds.OfTests+"="+strings.Join(pairs, ","))
+	cmd.Env = append(os.Environ(), "SELFWARE_LAB=1", seeds.OfTests+"="+strings.Join(pairs, ","))
 	out, err := cmd.CombinedOutput()
 	if err == nil {
 		err = errors.New("all tests pass")

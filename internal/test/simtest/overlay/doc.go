@@ -7,7 +7,7 @@
 //	go run ./internal/test/simtest/overlay -tests PATTERN [-runs 2] [-package FOLDER]
 //
 // With -tests it runs the simulation's tests whose names match, each in a process of its own.
-// This is how "make test-ci" runs the simulation and, with -package, the tests of cluster and gossip.
+// This is how the suites run the simulation and, with -package, the tests of cluster and gossip.
 //
 // It fails if any run is not like the first of its seed, or fails itself. With -steps
 // each run leaves a file of all its steps: the first line that two of them do not share
