@@ -18,6 +18,8 @@ rm -rf "$logs"
 # The simulation runs on the runtime that repeats a run exactly.
 simulate() { SELFWARE_SEEDS=8 $go run ./internal/test/simtest/overlay -tests '^Test(Sim|Ports|Mirrors|Corpus)$' -runs 1; }
 
+search_core() { SELFWARE_PAIRS=400 SELFWARE_HISTORIES=500 named_tests ./internal/cli/simulate TestPairs TestDeploys; }
+
 # race COMMAND... runs tests under the race detector. docs/internals/testing.md explains -cpu 1. Without the option in GORACE,
 # every process would wait for a second before it exits.
 race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 GOFLAGS="-race -short -cpu=1 $GOFLAGS" TEST_HIDE=skipped "$@"; }
@@ -37,33 +39,33 @@ cluster_groups() {
 process_groups() {
 	group 'upgrade from the last release' named_tests ./internal/test/compat TestUpgradeWithServices
 	root_group 'containers on two nodes' real_test -run AcrossNodes ./internal/test/nettest
-	group 'commands of the manual' named_tests ./internal/cli TestPagesOnCluster TestPagesDemo
+	group "the README's demo" named_tests ./internal/cli TestPagesDemo
+	race_group 'race detector, node' uncached_test ./cluster/mux ./internal/agent ./internal/relay/proxy
+	race_group 'race detector, library' uncached_test -run 'Local|Component|Example' ./supervisor
 }
 
 searching_groups() {
 	lower_priority
 	group 'simulation' simulate
-	group 'pairs and histories on the core' named_tests ./internal/cli/simulate TestPairs TestDeploys
+	race_group 'race detector, cluster' named_tests ./cluster TestSubmitAndVerify TestSession TestRotate TestTransferUnderLoad \
+		TestDivergedLeader TestARestoreBesideASnapshotReachesAll TestDownToOneNodeAndUpAgain TestSecretIsSetWhileTheKeysChange
+	race_group 'race detector, gossip' uncached_test ./gossip
+	group 'pairs and histories on the core' search_core
 	TEST_HIDE=skipped group 'exploration, model of leases' cached_test ./internal/test/{explore,leasemodel}
 	group_if 'has erlc' 'needs Erlang' 'OTP' $go run ./internal/test/otp -traces 2000 -seed 1
 	TEST_HIDE=skipped group 'test tools' uncached_test -short ./internal/test/{bug,scripttest,testcache}
 }
 
-checking_groups() {
+lint_group() {
 	lower_priority
 	group 'lint' make --no-print-directory GO="$go" lint
-	race_group 'race detector, cluster' named_tests ./cluster TestSubmitAndVerify TestSession TestRotate TestTransferUnderLoad \
-		TestDivergedLeader TestARestoreBesideASnapshotReachesAll TestDownToOneNodeAndUpAgain TestSecretIsSetWhileTheKeysChange
-	race_group 'race detector, connections' cached_test ./gossip ./cluster/mux
-	race_group 'race detector, agent and proxy' uncached_test ./internal/agent ./internal/relay/proxy
-	race_group 'race detector, library' uncached_test -run 'Local|Component|Example' ./supervisor
 }
 
 all_groups() {
 	# Nothing else runs yet. At the lowest priority on a busy machine, a download would time out.
 	only='' group 'download' make --no-print-directory GO="$go" download || return
 	only='' group 'build' build || return
-	checking_groups &
+	lint_group &
 	searching_groups &
 	process_groups &
 	cluster_groups

@@ -12,26 +12,26 @@ rm -rf "$logs"
 # shellcheck source=scripts/lib/packages.sh
 . scripts/lib/packages.sh
 
-# The packages whose tests start processes or depend on real time. They run at the normal priority, and never from the cache.
-real_time=(
+# The packages whose tests start the product's own processes, or mostly wait. They never come from the cache.
+with_processes=(
 	./api/... ./node/... ./examples/... ./cluster/raftnet ./cluster/raftstore
 	./internal/cli/... ./internal/node/... ./internal/process/... ./internal/relay/... ./internal/server/...
 )
 
 # other_packages lists the rest of the product.
-other_packages() { $go list ./... | grep -v -x -F "$($go list "${real_time[@]}" ./internal/test/... ./jepsen-lite/...)"; }
+other_packages() { $go list ./... | grep -v -x -F "$($go list "${with_processes[@]}" ./internal/test/... ./jepsen-lite/...)"; }
 
-# test_others cached|uncached COMMAND runs one kind of these packages. With one thread, they waste no time on waking another.
+# test_others cached|uncached runs the other packages that may come from the cache, or those that may not. With
+# one thread, they waste no time on waking another.
 test_others() {
 	local packages
-	packages=$("$tools/testcache" "$1" $(other_packages)) && "$2" -short -cpu 1 -parallel 2 $packages
+	packages=$("$tools/testcache" "$1" $(other_packages)) && "$1_test" -short -cpu 1 -parallel 2 $packages
 }
 
-computing_groups() {
+# Only these packages may wait for an idle core. A test with a real timeout would fail then.
+computing_group() {
 	lower_priority
-	group 'packages that only compute' test_others cached cached_test &
-	group 'other packages' test_others uncached uncached_test
-	wait
+	group 'packages that only compute' test_others cached
 }
 
 real_node_groups() {
@@ -43,9 +43,10 @@ real_node_groups() {
 all_groups() {
 	only='' group 'download' scripts/download.sh . || return
 	only='' group 'build' build || return
-	computing_groups &
+	computing_group &
 	real_node_groups &
-	group 'packages with processes' real_test -short -p 3 -parallel 4 "${real_time[@]}"
+	group 'other packages' test_others uncached &
+	group 'packages with processes' real_test -short -p 3 -parallel 4 "${with_processes[@]}"
 	wait
 }
 

@@ -20,8 +20,8 @@ import (
 
 // TestUpgradeWithServices upgrades three nodes of the previous release that have ports, a URL, secrets, jobs, a named pool
 // and exclusive children, while clients use the ports and write through the API. After each step, every child that no client
-// has restarted still has its pid, no request has failed, and no confirmed write is lost. One node goes back and forward again.
-// After the level has risen, no node can go back.
+// has restarted still has its pid, no request has failed, and no confirmed write is lost. In the long form, one node goes
+// back and forward again. After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
 	old, now := previousAndPresent(t)
 	s := startServices(t, old)
@@ -32,9 +32,11 @@ func TestUpgradeWithServices(t *testing.T) {
 	for _, p := range order[1:] {
 		s.upgradeUnderLoad(p, now)
 	}
-	s.upgradeUnderLoad(order[0], old)
-	s.notFinished(now, order[0].Name+" runs an older version")
-	s.upgradeUnderLoad(order[0], now)
+	if whole() {
+		s.upgradeUnderLoad(order[0], old)
+		s.notFinished(now, order[0].Name+" runs an older version")
+		s.upgradeUnderLoad(order[0], now)
+	}
 	s.raiseLevel(now)
 	s.staysBeside(order[0], old)
 	s.checkServices()

@@ -22,9 +22,9 @@ import (
 var harmlessImporters = []string{"internal/test/need", "internal/base/journal"}
 
 // A package always runs if its own code or its tests start a program in another way, or use the machine's kernel, users,
-// addresses or files.
+// sockets or files.
 var usesMachine = regexp.MustCompile(`os\.StartProcess\(|syscall\.(Fork)?Exec\(|need\.(Root|Program)\(|` +
-	`"golang\.org/x/sys/unix"|"os/user"|/internal/test/loopback"|os\.\w+\("/`)
+	`"golang\.org/x/sys/unix"|"os/user"|/internal/test/loopback"|httptest\.New\w*Server\(|net\.Listen\w*\(|os\.\w+\("/`)
 
 // A package always runs if its tests read a file before the first test begins: in init, TestMain or a variable's value.
 var readsFile = regexp.MustCompile(`os\.(Open|Read|Stat|Lstat|DirFS)|filepath\.(Glob|Walk)`)
