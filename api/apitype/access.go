@@ -33,6 +33,8 @@ type Granted struct {
 
 // Grants lists everyone who may use the API.
 type Grants struct {
+	// Closed is always true. Without it, `access list --json` of version 0.9 would report that the API is open.
+	Closed    bool          `json:"closed"`
 	CA        string        `json:"ca,omitempty" doc:"Certificates of the cluster's CA, in PEM"`
 	Addresses []string      `json:"addresses" doc:"The API of each node"`
 	Grants    []GrantStatus `json:"grants"`

@@ -78,7 +78,7 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[apitype.Gran
 	}
 	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.Grants, error) {
 		a := p.v.Access()
-		all := apitype.Grants{CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []apitype.GrantStatus{}}
+		all := apitype.Grants{Closed: true, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []apitype.GrantStatus{}}
 		for _, g := range a.Grants {
 			if !in.mayShow(g.Tree) {
 				continue

@@ -48,6 +48,9 @@ func TestAnInvitation(t *testing.T) {
 		t.Errorf("the stored hash counts: %d %s", code, body)
 	}
 	text = read(t, root.getAsRoot(t, "GET", "/v1/access", ""))
+	if !strings.Contains(text, `"closed":true`) {
+		t.Errorf("the command of version 0.9 would report an open API: %s", text)
+	}
 	if strings.Contains(text, granted.Invitation) || !strings.Contains(text, `"name":"ann"`) || !strings.Contains(text, `"by":"root"`) {
 		t.Errorf("%s", text)
 	}
