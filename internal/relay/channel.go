@@ -44,7 +44,7 @@ type channel struct {
 	credit   int   // what is left of the other side's window
 	writeErr error // what writePiece returns
 
-	bulk, closed bool
+	bulk, closed, hasReceivedData bool
 
 	// lastRequest is called when frameLastRequest arrives. isLastRequest is true if that happened before it was set.
 	lastRequest   func()
@@ -87,7 +87,7 @@ func (c *channel) handleFrame(f frame, p *piece) error {
 		if len(c.queue) > 0 {
 			p = p.shrink()
 		}
-		c.queue = append(c.queue, p)
+		c.queue, c.hasReceivedData = append(c.queue, p), true
 		c.unread += p.n + frameOverhead
 		c.blocked = f.kind == frameBlocked
 		if c.blocked {
@@ -256,6 +256,11 @@ func (c *channel) closeCleanly()     { c.close(false) }
 func (c *channel) close(reset bool) {
 	c.t.mu.Lock()
 	defer c.t.mu.Unlock()
+	c.closeLocked(reset)
+}
+
+// closeLocked is close for a caller that holds tunnel.mu.
+func (c *channel) closeLocked(reset bool) {
 	if c.closed {
 		return
 	}

@@ -26,10 +26,8 @@ const (
 	fastRetryPeriod   = 3 * time.Second
 	// refusalTime is how long a failed retry also counts for new clients.
 	refusalTime = 5 * time.Millisecond
-	// An instance is tried last for avoidAfterRefusal after its gate has said no, and for
-	// avoidAfterTimeout after its gate has not answered.
+	// An instance is tried last for avoidAfterRefusal after its gate has not accepted a client.
 	avoidAfterRefusal = 50 * time.Millisecond
-	avoidAfterTimeout = 5 * time.Second
 	// checkTime bounds Request.Check.
 	checkTime = 3 * time.Second
 )
@@ -239,22 +237,22 @@ func (r *relay) askGate(ctx context.Context, b link.Backend, q question) (f *flo
 	q.Path, q.Floor = b.Path, r.table.Floor(b.Path)
 	here := b.Node == r.node.ID
 	p, isUnreachable := r.peers[b.Node], r.isUnreachable(b.Node)
-	avoid := avoidAfterRefusal
 	r.mu.Unlock()
 	began := time.Now()
 	if here {
 		f = r.connectLocal(ctx, q)
 	} else if p != nil && !isUnreachable {
 		f = r.askPeer(ctx, p, q)
-		if time.Since(began) >= gateAnswerTimeout {
-			avoid = avoidAfterTimeout
-		}
 	}
 	r.mu.Lock()
-	if f == nil {
-		r.table.Avoid(b.Path, r.cfg.Clock()+avoid)
+	if f != nil {
+		return f
 	}
-	return f
+	r.table.Avoid(b.Path, r.cfg.Clock()+avoidAfterRefusal)
+	if r.peers[b.Node] != nil && time.Since(began) >= gateAnswerTimeout {
+		r.watchNode(b.Node, false)
+	}
+	return nil
 }
 
 // hasTrustedToken returns false if the gate of a worker node names a different run than the leader's

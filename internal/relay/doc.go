@@ -31,7 +31,7 @@
 //   - The agent exits: the relay continues with the state that it received last, and sends that state to
 //     the next agent.
 //   - The relay is killed: its connections are reset, and the agent starts another relay.
-//   - Another node is unreachable: its instances are tried last. Once it is declared lost, connections
-//     to it are reset.
+//   - Another node does not answer this relay's ping: its instances get no new clients, and the proxy
+//     repeats its GETs elsewhere. Open connections are reset only once the node is declared lost (P18).
 //   - Another program uses an address: the relay reports that, and tries again every second.
 package relay

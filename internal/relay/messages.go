@@ -135,7 +135,7 @@ type Report struct {
 	Faults []Fault
 	// Drained are the runs that are shut, and may be stopped now.
 	Drained []tree.Ref
-	// Unreachable has the ids of the lost nodes with kept runs that do not answer this relay either.
+	// Unreachable has the ids of the nodes that do not answer this relay's pings.
 	Unreachable []string
 }
 

@@ -51,6 +51,7 @@ type relay struct {
 	accepting     int    // sockets that may have accepted a client which is not counted yet
 	flowLeft      signal // fires when an admitted flow stops receiving from its run
 	reportChanged signal // fires when the Report for the agent may have changed
+	outageBegan   signal // fires when a node becomes unreachable
 	expiry        *time.Timer
 	retired       bool
 }
@@ -78,7 +79,7 @@ func Serve(ctx context.Context, cfg Config) error {
 	r := &relay{
 		cfg: cfg, addresses: make(map[string]*address), frontends: make(map[binding]*frontend), peers: make(map[string]*peer),
 		tunnels: make(map[*tunnel]string), table: make(route.Table), flows: make(map[*flow]bool), rng: rand.New(rand.NewPCG(cfg.Seed, 0)),
-		named: namedService{instances: make(map[string]*namedInstance)},
+		watches: make(map[string]*nodeWatch), named: namedService{instances: make(map[string]*namedInstance)},
 	}
 	r.ctx, r.quit = context.WithCancelCause(ctx)
 	r.tls.SetKnown(r.lookUpNodeKey)

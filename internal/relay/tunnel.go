@@ -123,9 +123,31 @@ func (t *tunnel) openChannel() *channel {
 	if t.draining {
 		return nil
 	}
+	return t.openChannelLocked()
+}
+
+// openChannelEvenIfDraining is for a ping beside a channel that is still open. If the tunnel has ended, the ping times out.
+func (t *tunnel) openChannelEvenIfDraining() *channel {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.openChannelLocked()
+}
+
+func (t *tunnel) openChannelLocked() *channel {
 	for t.last++; t.channels[t.last] != nil; t.last++ {
 	}
 	return t.newChannel(t.last)
+}
+
+// cutUnanswered resets the channels whose questions the gate has not answered yet.
+func (t *tunnel) cutUnanswered() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, c := range t.channels {
+		if !c.hasReceivedData {
+			c.closeLocked(true)
+		}
+	}
 }
 
 // currentLoad rates how busy the tunnel is for a new client. One bulk transfer outweighs any number of

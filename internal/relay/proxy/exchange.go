@@ -43,6 +43,8 @@ type exchange struct {
 	bytes        int64
 	// foundNoInstance is set if the visitor has left while the request was held.
 	foundNoInstance bool
+	// hasSeenOutage is set if the request has waited for an unreachable node. Its result then says nothing about any run.
+	hasSeenOutage atomic.Bool
 
 	holder   share.Holder
 	place    place

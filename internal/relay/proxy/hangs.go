@@ -33,25 +33,31 @@ type hangCheck struct {
 	since          time.Time
 }
 
-// awaitWatchedAnswer is like programConn.awaitAnswer, and notes a request that is slow.
+// awaitWatchedAnswer is like programConn.awaitAnswer, and notes a request that is slow or has waited for an unreachable node.
 func (s *Server) awaitWatchedAnswer(c *programConn, r *http.Request) (*http.Response, error) {
-	x, run := exchangeOf(r), c.gate.Run()
+	x := exchangeOf(r)
+	defer func() {
+		if c.gate.HasSeenOutage() {
+			x.hasSeenOutage.Store(true)
+		}
+	}()
 	if x.use == Stream {
 		return c.awaitAnswer(r)
 	}
-	slow := time.AfterFunc(site.SlowTime, func() { s.noteSlowRequest(x, run) })
+	slow := time.AfterFunc(site.SlowTime, func() { s.noteSlowRequest(x, c.gate) })
 	answer, err := c.awaitAnswer(r)
 	if slow.Stop() && err != nil && r.Context().Err() != nil && time.Since(x.began) >= minPatience {
-		go s.noteSlowRequest(x, run)
+		go s.noteSlowRequest(x, c.gate)
 	}
 	return answer, err
 }
 
 // noteSlowRequest counts a slow request. Unless its URL is being checked already, it checks it for as long as it hangs.
-func (s *Server) noteSlowRequest(x *exchange, run site.Run) {
-	if x.progress.pending.Load() > 0 || x.gaveWay.Load() != nil {
+func (s *Server) noteSlowRequest(x *exchange, gate Conn) {
+	if x.progress.pending.Load() > 0 || x.gaveWay.Load() != nil || x.hasSeenOutage.Load() || gate.HasSeenOutage() {
 		return
 	}
+	run := gate.Run()
 	u, probe := s.traffic.addSlowRequest(x.route, x.page, run)
 	if u == nil {
 		return

@@ -91,6 +91,9 @@ func (s *Server) requestOnce(ctx context.Context, to *route, instance string, li
 	}
 	rewriteRequest(&httputil.ProxyRequest{In: r, Out: r})
 	answer, _, err := s.sendOnce(r, Target{Address: to.Address, Use: x.use, Only: instance}, nil)
+	if err != nil && x.hasSeenOutage.Load() {
+		return nil, ErrNoInstance // the program is not to blame
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -94,12 +94,13 @@ func (t *trafficRecorder) getOrAddRun(run site.Run, now time.Time) *runTraffic {
 }
 
 // addAnswer counts an answer that begins now. The proxy's own answers, as at a limit, count for the URL but for no run.
+// So do the answers that an unreachable node has delayed.
 func (t *trafficRecorder) addAnswer(x *exchange, status int) {
 	now := time.Now()
 	took := now.Sub(x.began)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	u, hasRun := t.getOrAddURL(x.route), x.run.Path != ""
+	u, hasRun := t.getOrAddURL(x.route), x.run.Path != "" && !x.hasSeenOutage.Load()
 	o := site.Outcome{Status: status, IsClientsFault: x.isClientsFault(status), IsInHang: hasRun && u.hang.instance == x.run.Path}
 	o.FoundNoInstance = x.foundNoInstance
 	one := site.Figures{Counts: site.CountOne(o.HasFailed())}
@@ -140,7 +141,7 @@ func (u *urlTraffic) trackFailures(o site.Outcome, now time.Time) {
 
 // addHiddenAnswer counts an answer of a run that the visitor does not get, because the request is sent again.
 func (t *trafficRecorder) addHiddenAnswer(x *exchange, run site.Run, status int) {
-	if run.Path == "" {
+	if run.Path == "" || x.hasSeenOutage.Load() {
 		return
 	}
 	t.mu.Lock()
