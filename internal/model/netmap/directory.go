@@ -53,7 +53,8 @@ func (d *Directory) allInstances() (all []Instance) {
 }
 
 // Targets returns, for each service address, the instance that gets the connections to undeclared ports. It prefers a ready
-// instance to a running instance, and then an instance of this node.
+// instance to a running instance, then a reachable instance, and then an instance of this node. A ready instance wins even if it
+// is unreachable, because a client can wait for its node, while a program that is still starting refuses the client.
 func (d *Directory) Targets() map[netip.Addr]netip.Addr {
 	best := make(map[netip.Addr]Instance)
 	for _, i := range d.allInstances() {
@@ -72,7 +73,13 @@ func (d *Directory) Targets() map[netip.Addr]netip.Addr {
 }
 
 func (i *Instance) isBetterThan(other Instance) bool {
-	return i.Ready && !other.Ready || i.Running && !other.Running
+	switch {
+	case i.Ready != other.Ready:
+		return i.Ready
+	case i.Running != other.Running:
+		return i.Running
+	}
+	return other.Unreachable && !i.Unreachable
 }
 
 // HostName returns the name of a child for the other children of its tree: its id, such as db. An instance has its

@@ -8,6 +8,7 @@
 // # Faults
 //
 //   - The leader changes: a node keeps what it knows about another node until the new leader has heard from that node.
+//   - A node is unreachable, but not lost: it stays a peer, and names prefer the instances of other nodes.
 //   - A node is lost: it is missing from [Mesh.Blocks], so its instances have no names and it is no peer any more.
 //     A node with kept runs stays, and the other nodes use these runs for as long as they reach it.
 //   - A hint is old: a packet goes to an address that nobody has. Addresses are given out in rotation for that reason.

@@ -29,6 +29,8 @@ type Instance struct {
 	Addr   netip.Addr
 	// Running is false while the address is kept for the next run, or serves a hook.
 	Running, Ready bool `json:",omitempty"`
+	// Unreachable is set only in a Directory. It is true if the instance's node does not answer the relay's pings.
+	Unreachable bool `json:",omitempty"`
 }
 
 // Tree returns the name of the instance's tree.

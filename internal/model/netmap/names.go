@@ -58,12 +58,16 @@ func NewNames(d *Directory) *Names {
 	return n
 }
 
-// rankOf orders two addresses of one instance, which exist for a moment when it moves.
+// rankOf orders the addresses of a name, of which most clients try the first. Even one instance has two addresses for a moment
+// when it moves.
 func rankOf(i Instance) int {
-	if i.Running {
+	switch {
+	case !i.Running:
+		return 0
+	case i.Unreachable:
 		return 1
 	}
-	return 0
+	return 2
 }
 
 func (n *Names) entryFor(name, owner string) *nameEntry {

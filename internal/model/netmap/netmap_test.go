@@ -105,6 +105,23 @@ func TestUndeclaredPortsPreferAReadyInstance(t *testing.T) {
 	}
 }
 
+func TestNamesPreferAReachableInstance(t *testing.T) {
+	d := exampleDirectory()
+	web, first, second := d.Services["shop/Web"], d.Remote[0].Addr, addr("10.208.8.2")
+	d.Remote[0].Unreachable = true
+	d.Remote = append(d.Remote, Instance{Path: "shop/Web/4", OfMany: true, Addr: second, Running: true})
+	if got := d.Targets()[web]; got != first {
+		t.Errorf("while no other instance is ready, the target is %s", got)
+	}
+	d.Remote[len(d.Remote)-1].Ready = true
+	if got := d.Targets()[web]; got != second {
+		t.Errorf("beside a ready instance that is reachable, the target is %s", got)
+	}
+	if got, _ := NewNames(d).LookUp(addr("10.208.0.2"), "tasks.web"); len(got) != 3 || got[2] != first {
+		t.Errorf("tasks.web has the addresses %v", got)
+	}
+}
+
 func TestOnlyLiveNodesAreReachableInTheirOwnBlocks(t *testing.T) {
 	claimed := &Neighbor{Instances: []Instance{{Path: "shop/db", Addr: addr("10.208.4.2")}, {Path: "shop/web", Addr: addr("10.208.0.2")}}}
 	var known News

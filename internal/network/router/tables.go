@@ -12,6 +12,7 @@ import (
 	"github.com/google/nftables"
 	nlsocket "github.com/mdlayher/netlink"
 	"github.com/vishvananda/netlink"
+	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 )
 
@@ -92,10 +93,17 @@ func (r *Router) Apply(t *Tables) error {
 	if len(moved) == 0 {
 		return nil
 	}
-	// A client that keeps sending UDP would otherwise stay with the previous instance for ever.
+	// A client that keeps sending UDP would otherwise stay with the previous instance for ever. So would a TCP client that
+	// repeats its first packet, because that instance's node does not answer.
 	return forgetFlows(r.links, func(f *netlink.ConntrackFlow) bool {
-		return f.Forward.Protocol == unix.IPPROTO_UDP && moved[string(f.Forward.DstIP.To4())]
+		return (f.Forward.Protocol == unix.IPPROTO_UDP || isConnecting(f)) && moved[string(f.Forward.DstIP.To4())]
 	})
+}
+
+// isConnecting reports whether f is a TCP connection whose server has not answered yet.
+func isConnecting(f *netlink.ConntrackFlow) bool {
+	tcp, isTCP := f.ProtoInfo.(*netlink.ProtoInfoTCP)
+	return isTCP && tcp.State == nl.TCP_CONNTRACK_SYN_SENT
 }
 
 // Add adds to the sets, and removes nothing. It is for an agent that does not know yet what its predecessor has put there.

@@ -36,3 +36,20 @@ func TestOnlyKeptContainersOfLostNodeAreUsed(t *testing.T) {
 		t.Errorf("after the return, the node uses %v", used)
 	}
 }
+
+func TestUnreachableNodeStaysAPeer(t *testing.T) {
+	web := netmap.Instance{Path: "shop/web", Addr: netip.MustParseAddr("10.208.4.2"), Running: true, Ready: true}
+	c := new(Controller)
+	c.known.Network = netmap.News{
+		Mesh:      &netmap.Mesh{Blocks: map[string]netip.Prefix{"n2": netip.MustParsePrefix("10.208.4.0/22")}},
+		Neighbors: map[string]*netmap.Neighbor{"n2": {Instances: []netmap.Instance{web}}},
+	}
+	c.known.Absent = &link.Absent{Suspect: []string{"n2"}}
+	for _, unreachable := range [][]string{nil, {"n2"}, nil} {
+		c.network.unreachable, web.Unreachable = unreachable, unreachable != nil
+		news, ended := c.usableNetwork()
+		if peers, used := news.Reachable(); len(peers) != 1 || !slices.Equal(used, []netmap.Instance{web}) || ended != nil {
+			t.Errorf("while %v do not answer, the node uses %v of %v, and resets the connections with %v", unreachable, used, peers, ended)
+		}
+	}
+}

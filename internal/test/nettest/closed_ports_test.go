@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -24,7 +25,7 @@ func (s *site) wantClient(client host, address, seenAs string) {
 }
 
 func TestOnlyPublishedPortsAreOpenAcrossNodes(t *testing.T) {
-	runOnMachines(t, 2, func(s *site) {
+	runOnMachines(t, lab.Config{Nodes: 2}, func(s *site) {
 		n1, n2 := machineOf(s.Nodes[0]), machineOf(s.Nodes[1])
 		before := s.runShell(n1, describeMachine)
 		s.Form(2)

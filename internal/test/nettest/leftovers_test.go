@@ -28,7 +28,7 @@ func (s *site) waitForSameText(what, want string, describe func() string) {
 
 func TestStoppedNodeLeavesNothing(t *testing.T) {
 	needSuite(t)
-	runOnMachines(t, 3, func(s *site) {
+	runOnMachines(t, lab.Config{Nodes: 3}, func(s *site) {
 		s.runShell(machineOf(s.Nodes[0]), "iptables -P FORWARD DROP") // as Docker does
 		before := make(map[*lab.Node]string)
 		for _, n := range s.Nodes {

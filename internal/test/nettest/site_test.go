@@ -72,16 +72,16 @@ var buildWithBug = sync.OnceValues(func() (string, error) {
 
 // runOnSite runs the calling test again in namespaces of its own. There it calls test with a cluster that runs.
 func runOnSite(t *testing.T, nodes int, test func(*site)) {
-	runOnMachines(t, nodes, func(s *site) {
+	runOnMachines(t, lab.Config{Nodes: nodes}, func(s *site) {
 		s.Form(nodes)
 		test(s)
 	})
 }
 
 // runOnMachines is like runOnSite, but no node has started yet.
-func runOnMachines(t *testing.T, nodes int, test func(*site)) {
+func runOnMachines(t *testing.T, cfg lab.Config, test func(*site)) {
 	if program := os.Getenv(siteVariable); program != "" {
-		test(newSite(t, program, nodes))
+		test(newSite(t, program, cfg))
 		return
 	}
 	imagetest.NeedContainers(t)
@@ -111,12 +111,13 @@ done
 exec nsenter --net="$dir.net" %q "$@"
 `
 
-func newSite(t *testing.T, program string, nodes int) *site {
+func newSite(t *testing.T, program string, cfg lab.Config) *site {
 	imagetest.NeedOwnNetwork(t)
 	imagetest.LetContainersPass(t)
 	dir := t.TempDir()
 	check(t, os.WriteFile(dir+"/enter-machine", fmt.Appendf(nil, enterMachine, program), 0o755))
-	s := &site{Cluster: lab.NewCluster(t, lab.Config{Bin: dir + "/enter-machine", Nodes: nodes}), program: program, shared: t.TempDir()}
+	cfg.Bin = dir + "/enter-machine"
+	s := &site{Cluster: lab.NewCluster(t, cfg), program: program, shared: t.TempDir()}
 	// The machines have no name server, so other names than those of the cluster fail at once.
 	s.runShell(visitor, fmt.Sprintf(`echo nameserver 127.0.0.1 >%[1]s/resolv.conf; mount --bind %[1]s/resolv.conf /etc/resolv.conf
 		chmod 777 %s; ip link add lan up type bridge; ip address add %s/24 dev lan`, dir, s.shared, visitor.addr))

@@ -40,7 +40,7 @@ func TestFiftyDeploysOnFewInodes(t *testing.T) { deployFiftyTimes(t, 6000, 1200,
 func deployFiftyTimes(t *testing.T, inodes, freeMiB, files, fileSize int) {
 	needSuite(t)
 	need.Program(t, "mkfs.ext4", "sqlite3")
-	runOnMachines(t, 3, func(s *site) {
+	runOnMachines(t, lab.Config{Nodes: 3}, func(s *site) {
 		for _, n := range s.Nodes {
 			s.runShell(visitor, fmt.Sprintf(`d=%s.store; mkdir $d; truncate -s 1400M $d.disk; mkfs.ext4 -q -m 0 -N %d $d.disk; mount -o loop $d.disk $d
 				fallocate -l $(($(df -m --output=avail $d | tail -1) - %d))M $d/lost+found/filler`, n.Dir, inodes, freeMiB))
