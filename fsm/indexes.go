@@ -14,6 +14,8 @@ type indexes struct {
 	roster *Roster  // nil between a change of a node and the end of that entry
 	names  []string // names of all trees, sorted
 	timed  []string // names of the trees that have a timer, sorted
+	// unheard has the ids of the nodes for which IsUnheard is true. The trees share it, so it is replaced, never modified.
+	unheard map[string]bool
 	// lastInputAt is the log index of each tree's last input.
 	lastInputAt map[string]uint64
 	queue       []tree.Ref // state.pending, sorted by QueueOrder
@@ -36,6 +38,7 @@ func (m *Machine) updateIndexes() {
 	s, x := &m.s, &m.s.indexes
 	if x.roster == nil {
 		x.roster, x.roomAt = newRoster(s.nodes), s.index
+		s.updateUnheard()
 	}
 	m.roster.Store(x.roster)
 	if x.lastInputAt == nil {
@@ -44,6 +47,9 @@ func (m *Machine) updateIndexes() {
 	slices.Sort(x.touchedTrees)
 	for _, name := range slices.Compact(x.touchedTrees) {
 		t := s.trees[name]
+		if t != nil {
+			t.SetUnheard(x.unheard)
+		}
 		x.names, x.timed = setSortedMember(x.names, name, t != nil), setSortedMember(x.timed, name, t != nil && hasTimer(t))
 		x.lastInputAt[name] = s.index
 		if t == nil {

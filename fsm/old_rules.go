@@ -66,6 +66,9 @@ const (
 	fenceTimeLevel = 8
 	// keepUnreplacedLevel keeps the runs of jobs and of paused workers on lost nodes, even without volumes.
 	keepUnreplacedLevel = 8
+
+	// suspicionLevel brought suspects.go.
+	suspicionLevel = 9
 )
 
 // oldRulesApply reports whether the state is below the newest level.

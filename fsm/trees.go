@@ -213,7 +213,7 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	if err != nil {
 		return Result{Err: err}
 	}
-	if v.Verb != VerbAdvance && v.Verb != VerbRetry {
+	if v.Verb != VerbAdvance && v.Verb != VerbRetry && v.Verb != VerbStandIn {
 		s.clearStartFailures(t, v.Path)
 	}
 	if v.Verb == VerbAdvance && s.extendDeadlinesIfConverting(t.Name()) {
@@ -269,8 +269,11 @@ const (
 	VerbRollout = "rollout-"
 )
 
-// VerbRetry starts a child that waits for a retry at once. The leader proposes it.
-const VerbRetry = "retry"
+// The leader proposes these verbs for a child.
+const (
+	VerbRetry   = "retry"    // starts a child that waits for a retry at once
+	VerbStandIn = "stand-in" // starts an extra instance beside an instance whose node is suspect
+)
 
 // scalePool changes the number of instances of a pool or of replicas. Only replicas can take the cluster above
 // MaxLives, because a pool was counted with its Max when the tree was applied.
@@ -309,9 +312,10 @@ func (s *state) inputForVerb(v *Verb, by string) (tree.Input, error) {
 		return tree.Reset{Path: v.Path, By: by, Why: v.Why}, nil
 	case VerbAdvance:
 		return tree.Advance{}, nil
-	}
-	if v.Verb == VerbRetry {
+	case VerbRetry:
 		return tree.Retry{Path: v.Path, Use: v.Use}, nil
+	case VerbStandIn:
+		return tree.StandIn{Path: v.Path}, nil
 	}
 	if word, ok := strings.CutPrefix(v.Verb, VerbRollout); ok {
 		return tree.Rollout{Path: v.Path, Verb: tree.RolloutVerb(word), By: by}, nil
@@ -335,6 +339,8 @@ func (s *state) inputForMove(v *Verb, by string) (tree.Input, error) {
 		return nil, refusalError("move.stopping", plainText(n.Name))
 	case n.Paused != nil:
 		return nil, refusalError("move.paused", plainText(n.Name))
+	case n.Suspect:
+		return nil, refusalError("move.suspect", plainText(n.Name))
 	}
 	return tree.Move{Path: v.Path, To: n.ID, By: by, Group: v.Group}, nil
 }

@@ -39,7 +39,7 @@ func TestJudge(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			why, lost := detectNodeLoss(times, tt.seen)
+			why, lost := detectNodeLoss(times, tt.seen, false)
 			if lost != (tt.why != "") || !strings.Contains(why, tt.why) {
 				t.Errorf("lost %v (%s), want %q", lost, why, tt.why)
 			}

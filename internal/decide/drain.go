@@ -129,8 +129,9 @@ func expectedRequests(v fsm.View, draining []string) (reqs []tree.Request) {
 }
 
 // whyNowhere says for each of the workers why no node can take it after the expected requests have been placed. The
-// reason is empty if a node can.
+// reason is empty if a node can. A suspect node cannot.
 func whyNowhere(v fsm.View, in placement.Input, expected, workers []tree.Request) []string {
+	in = withoutSuspects(in)
 	reasons, reqs := make([]string, len(workers)), slices.Concat(keepRoomForEachNode(v, &in).claims, expected)
 	first := len(reqs)
 	var asked []int // the indexes in workers of reqs[first:]

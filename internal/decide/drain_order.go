@@ -39,7 +39,7 @@ const (
 
 // drainOrder says which workers must wait for others. It is valid for one state.
 type drainOrder struct {
-	v   fsm.View
+	*dependencyGraph
 	now time.Duration
 	// leavers has the workers without volumes that have room on another node.
 	leavers map[string]bool
@@ -47,17 +47,16 @@ type drainOrder struct {
 	companions map[string][]string
 	stopping   []string // the result of stoppingChildren
 	// The remaining fields are caches, by child.
-	direct map[string][]string
-	needs  map[string]map[string]bool
 	stages map[string]moveStage
 	waits  map[string]bool
 }
 
 func newDrainOrder(v fsm.View, now time.Duration, leavers []tree.Request) *drainOrder {
 	o := &drainOrder{
-		v: v, now: now, leavers: make(map[string]bool), companions: make(map[string][]string), direct: make(map[string][]string),
-		needs: make(map[string]map[string]bool), stages: make(map[string]moveStage), waits: make(map[string]bool), stopping: stoppingChildren(v),
+		now: now, leavers: make(map[string]bool), companions: make(map[string][]string),
+		stages: make(map[string]moveStage), waits: make(map[string]bool), stopping: stoppingChildren(v),
 	}
+	o.dependencyGraph = newDependencyGraph(v, func(child string) []string { return o.companions[child] })
 	for _, r := range leavers {
 		o.leavers[r.Path] = true
 	}
@@ -152,20 +151,6 @@ func (o *drainOrder) restartsWith(child, needed string) bool {
 	return worker.Worker() && parent.Ordered() && strings.HasPrefix(child, parent.Path()+"/")
 }
 
-func (o *drainOrder) find(path string) (core.Inspected, bool) {
-	if t := o.v.Tree(tree.TreeName(path)); t != nil {
-		return t.Find(path)
-	}
-	return core.Inspected{}, false
-}
-
-func (o *drainOrder) childOf(worker string) string {
-	if c, found := o.find(worker); found {
-		return c.Pool()
-	}
-	return worker
-}
-
 func (o *drainOrder) companionsOf(child string) []string {
 	if all := o.companions[child]; all != nil {
 		return all
@@ -176,65 +161,6 @@ func (o *drainOrder) companionsOf(child string) []string {
 func (o *drainOrder) isOnDrainedNode(worker string) bool {
 	n := o.v.Roster().Node(o.v.Where()[worker])
 	return n != nil && n.IsOnlyDraining()
-}
-
-// allNeeds returns the children that a child or its companions need, directly or through others.
-func (o *drainOrder) allNeeds(child string) map[string]bool {
-	if all := o.needs[child]; all != nil {
-		return all
-	}
-	all := make(map[string]bool)
-	for queue := []string{child}; len(queue) > 0; queue = queue[1:] {
-		for _, needed := range o.directNeeds(queue[0]) {
-			if !all[needed] {
-				all[needed], queue = true, append(queue, needed)
-			}
-		}
-	}
-	o.needs[child] = all
-	return all
-}
-
-// directNeeds returns the companions of a child, the children in its uses, and those that start just before it.
-func (o *drainOrder) directNeeds(child string) []string {
-	c, found := o.find(child)
-	if needs, known := o.direct[child]; known || !found {
-		return needs
-	}
-	needs := slices.Clone(o.companions[child])
-	for worker := range c.All() {
-		if !worker.Worker() {
-			continue
-		}
-		for _, use := range worker.Spec().Program.Used() {
-			used, _, _ := strings.Cut(use, ":")
-			needs = append(needs, o.childOf(used))
-		}
-	}
-	for at := child; strings.Contains(at, "/"); at = path.Dir(at) {
-		if parent, found := o.find(path.Dir(at)); found && parent.Ordered() {
-			needs = append(needs, childrenBefore(parent, at)...)
-		}
-	}
-	slices.Sort(needs)
-	o.direct[child] = slices.Compact(needs)
-	return o.direct[child]
-}
-
-// childrenBefore returns the children at and below the last sibling before at that has any.
-func childrenBefore(parent core.Inspected, at string) (children []string) {
-	i := 0
-	for i < parent.Len() && parent.Child(i).Path() != at {
-		i++
-	}
-	for ; i > 0 && len(children) == 0; i-- {
-		for c := range parent.Child(i - 1).All() {
-			if c.Worker() {
-				children = append(children, c.Pool())
-			}
-		}
-	}
-	return children
 }
 
 // stageOf returns how far a child has moved. Its clients need not wait while an instance serves and stays where it is,

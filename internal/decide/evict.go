@@ -44,7 +44,7 @@ func findUnfitInTrees(v fsm.View, trees []string) []Unfit {
 	if len(all) == 0 {
 		return nil
 	}
-	in := placementInput(v, v.Clock())
+	in := withoutSuspects(placementInput(v, v.Clock()))
 	for i, r := range placement.PlaceAll(reqs, in) {
 		node, _ := v.Node(all[i].Node)
 		at := slices.IndexFunc(r.Refusals, func(r placement.Refusal) bool { return r.Node == node.Name })

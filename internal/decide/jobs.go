@@ -130,7 +130,7 @@ func (p parsedSchedule) nextUnhandled(timer *tree.Timer, after tree.WallTime) tr
 // sent, the job may have run and cannot be placed again, so that run would be lost.
 func dropRiskyJobPlacements(assigns []tree.Assign, t Times, v fsm.View, seen map[string]Seen) []tree.Assign {
 	return slices.DeleteFunc(assigns, func(a tree.Assign) bool {
-		if s := seen[a.Node]; s.Session && !s.Stopping && !s.Bye && s.Silent <= 3*t.Ping {
+		if s := seen[a.Node]; s.Session && !s.Stopping && !s.Bye && s.Silent <= 3*t.Ping && !isSuspect(v, a.Node) {
 			return false
 		}
 		_, job := v.Job(a.Path)

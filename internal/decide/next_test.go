@@ -312,7 +312,8 @@ func TestPatientProfileWaitsForAnOutage(t *testing.T) {
 		s.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 		s.Node("n1", nil)
 		s.M.View(func(v fsm.View) {
-			if cmds := NewDecider(TimesOf(gossip.Patient)).Next(v, 0, map[string]Seen{"n1": c.seen}); len(cmds) > 0 != c.isLost {
+			cmds := NewDecider(TimesOf(gossip.Patient)).Next(v, 0, map[string]Seen{"n1": c.seen})
+			if slices.ContainsFunc(cmds, func(cmd fsm.Command) bool { return cmd.Type == fsm.TypeNodeLost }) != c.isLost {
 				t.Errorf("%+v: %+v", c, cmds)
 			}
 		})

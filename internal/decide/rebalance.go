@@ -97,7 +97,7 @@ type rebalancer struct {
 func newRebalancer(v fsm.View, now time.Duration) *rebalancer {
 	p := &rebalancer{v: v, now: now, healthy: make(map[string]bool)}
 	for _, n := range v.Roster().All() {
-		if n.Eligible() && n.Health.Level == link.HealthWell && v.Circuit(n.ID, now).State == breaker.Closed {
+		if n.Eligible() && !n.Suspect && n.Health.Level == link.HealthWell && v.Circuit(n.ID, now).State == breaker.Closed {
 			p.healthy[n.ID] = true
 		}
 	}

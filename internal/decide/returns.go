@@ -89,9 +89,9 @@ func findFormerNode(v fsm.View, now time.Duration, start clusterStart, r tree.Re
 	return nil
 }
 
-// isExpectedBack reports whether a node is away or stopping, and will take children when it has started again.
+// isExpectedBack reports whether a node is away, suspect or stopping, and will take children when it has started again.
 func isExpectedBack(n *fsm.Node) bool {
-	return (n.State == fsm.NodeDown || n.Stopping) && !n.Succeeded && !n.Draining && n.Paused == nil
+	return (n.State == fsm.NodeDown || n.Suspect || n.Stopping) && !n.Succeeded && !n.Draining && n.Paused == nil
 }
 
 // assignAll places the ready requests with choose. A return takes priority over the other rules of placement, which would

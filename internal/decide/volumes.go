@@ -76,7 +76,7 @@ func nextTransferCommands(v fsm.View, now time.Duration, t fsm.Transfer) []fsm.C
 		} else {
 			step.Op, step.Node = fsm.VolumeTarget, result.Node
 		}
-	case t.Phase != fsm.TransferStopping, waitsForDrainOrder(v, now, t):
+	case t.Phase != fsm.TransferStopping, isSuspect(v, t.To), waitsForDrainOrder(v, now, t):
 		return nil
 	case slices.ContainsFunc(v.VolumeUsers(t.Volumes...), func(path string) bool { return v.Where()[path] != "" }):
 		return stopCommands(v, t)

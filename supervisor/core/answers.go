@@ -70,7 +70,7 @@ func (ur *updater) failUnansweredUpdate() bool {
 	for _, w := range ur.updates.groups {
 		for _, n := range w.updating {
 			isOnTrial := ur.updates.rollout.Phase == tree.RolloutUpdating && ur.startOrder.servesOnTrial(n) && !n.isUpdateBlocked()
-			if isOnTrial && ur.updates.awaitsAnswers(n, w.policy) && ur.at.Time >= n.answerDeadline(w.policy) {
+			if isOnTrial && !ur.isUnheard(n) && ur.updates.awaitsAnswers(n, w.policy) && ur.at.Time >= n.answerDeadline(w.policy) {
 				ur.failForAnswers(n, newMessage("errors.few", durationText(w.policy.Deadline)))
 				return true
 			}

@@ -35,7 +35,7 @@
 //	  plans, revisions        planned restarts and moves; previous specs
 //	  otherTrees              trees before and after this one
 //	  startOrder              starts_after
-//	  extraInstances, forms   extra instances for start_first; changes of form
+//	  extraInstances, forms   extra instances and stand-ins; changes of form
 //	  updates                 the rollout
 //	  composeProject          migrations and the first deploy
 //	  pools                   sizes, each_node members and secrets
@@ -71,6 +71,7 @@
 //   - planned.go, drain.go: rolling restarts, and moves off a node that still runs
 //   - volumes.go: workers that move only with their data
 //   - admission.go, turns.go, extra.go: when a worker may be taken out of service for one of these
+//   - stand_ins.go: extra instances for children whose node is suspect
 //   - trial.go: failures that never escalate
 //   - pause.go, pause_node.go: pauses
 //   - history.go, fold.go: the decisions that are stored for a child
@@ -96,6 +97,7 @@
 //
 //   - A report gets lost: the life keeps its phase until the node's inventory, or the loss of the node,
 //     corrects it. Nothing is decided twice.
+//   - A node is suspect: no life ends, but no planned operation relies on its workers.
 //   - A node is lost: no restart is counted, each supervisor acts once, and lives that were stopping
 //     there count as ended.
 //   - A disconnected node never reports because its agent was killed: the children have lower restart

@@ -13,6 +13,7 @@ type stepEnv struct {
 	fenceTime uint64                // see SetFenceTime
 	pace      tree.Pace             // see SetPace
 	isLost    func(use string) bool // see SetLostCheck
+	unheard   map[string]bool       // see SetUnheard
 	level     int                   // see SetLevel
 	// host is set for the tree of an in-process supervisor, and names its only node. Lives start there
 	// at once, and need no Assign.
@@ -42,6 +43,10 @@ func (t *Tree) SetPace(p tree.Pace) { t.pace = p }
 // SetLostCheck gives later Steps a function that reports whether the child behind an address is down because its node
 // was lost. The result must depend only on replicated data.
 func (t *Tree) SetLostCheck(isLost func(use string) bool) { t.isLost = isLost }
+
+// SetUnheard sets the nodes that are suspect or lost, by id. NextAt depends on them too, so set them after FromState. The tree
+// does not change the set, and the caller must not change it either.
+func (t *Tree) SetUnheard(nodes map[string]bool) { t.unheard = nodes }
 
 func (env *stepEnv) rateLimitDelay(n *node, delay time.Duration) (time.Duration, text) {
 	if env.pace == nil {

@@ -61,7 +61,7 @@ func (tr *trials) isExcusedFromRollback(n *node) bool {
 	if !tr.isIgnoredByRollback(n) || n.life.Phase == tree.PhaseStopping {
 		return false
 	}
-	extras := n.parent.children[len(n.parent.children)-tr.extras.counts[n.parent.path]:]
+	_, extras := tr.extras.splitInstances(n.parent)
 	hasServingExtra := slices.ContainsFunc(extras, func(y *node) bool { return y.life.isServing() })
 	return !hasServingExtra && (tr.updates.rollout.Phase == tree.RolloutReverting || !tr.updates.isNamedByUpdate(n))
 }

@@ -59,6 +59,8 @@ const (
 	keptJobsLevel = 8
 	// jobRefusalLevel gave the scale of a job its own refusal.
 	jobRefusalLevel = 8
+	// suspicionLevel brought unheard workers and stand_ins.go.
+	suspicionLevel = 9
 )
 
 // oldRulesApply reports whether the tree is below the newest level.
@@ -105,6 +107,8 @@ func (env *stepEnv) oldRulesLackReruns() bool       { return env.level < rerunLe
 func (env *stepEnv) oldRulesStartForRetryMax() bool { return env.level < retryMaxLevel }
 
 func (env *stepEnv) oldRulesRollBackProtections() bool { return env.level < protectionLevel }
+
+func (env *stepEnv) oldRulesLackSuspicion() bool { return env.level < suspicionLevel }
 
 // oldRulesBeganRollout is true at any level until such a rollout has ended or is replaced.
 func (up *updates) oldRulesBeganRollout() bool {

@@ -82,9 +82,9 @@ func (t *Tree) connectRules() {
 		supervision: &t.supervision,
 	}
 	t.events = events{
-		basics: b, reservations: &t.reservations, plans: &t.plans, otherTrees: &t.otherTrees, updates: &t.updates,
-		compose: &t.compose, trials: &t.trials, lives: &t.lives, jobs: &t.jobs, supervision: &t.supervision,
-		updater: &t.updater, turns: &t.turns, pauses: &t.pauses, losses: &t.losses,
+		basics: b, reservations: &t.reservations, plans: &t.plans, otherTrees: &t.otherTrees, extras: &t.extras,
+		updates: &t.updates, compose: &t.compose, trials: &t.trials, lives: &t.lives, jobs: &t.jobs,
+		supervision: &t.supervision, updater: &t.updater, turns: &t.turns, pauses: &t.pauses, losses: &t.losses,
 	}
 	t.operator = operator{
 		basics: b, retries: &t.retries, extras: &t.extras, compose: &t.compose, lives: &t.lives, jobs: &t.jobs,

@@ -207,7 +207,7 @@ func (p *schedule) finishPlanned() {
 		case l.Kept != nil && !n.hasBegunRestart(): // its process would otherwise miss the restart
 		case !n.shouldServe() && (l.Phase != tree.PhaseFailed || n.hasDownAncestor()):
 			p.add(func() { p.plans.setPlannedRestart(n, nil) })
-		case !n.hasBegunRestart():
+		case !n.hasBegunRestart(), p.isUnheard(n):
 		case l.isServing():
 			if p.hasReached(n.minReadyAt(policy)) {
 				p.add(func() { p.plans.setPlannedRestart(n, nil) })
@@ -279,6 +279,8 @@ func (t *Tree) describeWait(n *node, untriedChange bool, missing map[*node]text)
 	switch {
 	case n.effectivePause() != nil:
 		return n.effectivePause().Text()
+	case t.extras.isStandIn(n):
+		return newMessage("planned.stand-in")
 	case untriedChange:
 		return newMessage("planned.untried")
 	case !n.hasStandIns():
@@ -286,9 +288,12 @@ func (t *Tree) describeWait(n *node, untriedChange bool, missing map[*node]text)
 	}
 	if _, known := missing[s]; !known {
 		missing[s] = ""
-		if i := slices.IndexFunc(s.children, func(y *node) bool { return y.shouldServe() && !y.life.isServing() }); i >= 0 {
+		if i := slices.IndexFunc(s.children, func(y *node) bool { return y.shouldServe() && !t.isInService(y) }); i >= 0 {
 			id := "planned.not-ready"
-			if t.extras.isExtra(s.children[i]) {
+			switch {
+			case t.isUnheard(s.children[i]):
+				id = "planned.unheard"
+			case t.extras.isExtra(s.children[i]):
 				id = "planned.extra"
 			}
 			missing[s] = newMessage(id, text(s.children[i].path))

@@ -23,6 +23,17 @@ func (l *life) isServing() bool {
 	return l.Phase == tree.PhaseRunning && (l.Readiness == nil || l.Readiness.NotReady == "")
 }
 
+// isUnheard reports whether n has a life on a node that is suspect or lost. What the tree knows of that life may be outdated.
+func (env *stepEnv) isUnheard(n *node) bool {
+	if env.oldRulesLackSuspicion() {
+		return false
+	}
+	return env.unheard[n.life.Node]
+}
+
+// isInService reports whether others may rely on n: it serves, and its node still answers.
+func (env *stepEnv) isInService(n *node) bool { return n.life.isServing() && !env.isUnheard(n) }
+
 // servingSince returns the time since which a life that serves has done so without a break.
 func (l *life) servingSince() time.Duration {
 	if l.Readiness != nil {

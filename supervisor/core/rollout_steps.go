@@ -101,9 +101,9 @@ func (ur *updater) isRerun(n *node) bool {
 	return n.life.hasFinished()
 }
 
-// hasRunMinReady reports whether n has been up and ready for at least MinReady.
+// hasRunMinReady reports whether n is known to have been up and ready for at least MinReady.
 func (so *startOrder) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
-	return so.servesOnTrial(n) && so.at.Time >= n.minReadyAt(p)
+	return so.servesOnTrial(n) && !so.isUnheard(n) && so.at.Time >= n.minReadyAt(p)
 }
 
 // nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It
@@ -114,6 +114,8 @@ func (tr *trials) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, 
 		return 0, false
 	case tr.updates.needsNoTrial(n), tr.isExcusedFromRollback(n), n.watch.Failed != "" && tr.canFailTrial(n):
 		return 0, true
+	case tr.isUnheard(n): // silence neither passes nor fails a trial
+		return 0, false
 	case tr.startOrder.servesOnTrial(n) && tr.updates.awaitsAnswers(n, p) && !n.watch.OutlastsHalt:
 		return n.answerDeadline(p), true
 	case tr.startOrder.servesOnTrial(n):

@@ -185,7 +185,7 @@ func (e *edit) inheritedHold(n *node) heldStart {
 // In a Compose project, a service that is still on its way to serve waits too. So does the only instance
 // that serves, in any rollout, so that an extra instance can start first.
 func (e *edit) returnsToQueue(n *node) bool {
-	isOtherServing := func(y *node) bool { return y != n && y.life.isServing() }
+	isOtherServing := func(y *node) bool { return y != n && e.isInService(y) }
 	isNeeded := func() bool { return !slices.ContainsFunc(n.childInSpec().children, isOtherServing) }
 	isService := e.compose.hasDeployRules() && !e.startOrder.mustFinish(n)
 	switch {

@@ -344,7 +344,7 @@ func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 		}
 		return s
 	}
-	s.Named = n.isNamed()
+	s.Named, s.StandIn = n.isNamed(), t.extras.isStandIn(n)
 	s.Revision, s.Extra, s.Planned = t.revisions.revisionOf(n), t.extras.isExtra(n), n.plannedCause()
 	if r := l.Readiness; r != nil && r.NotReady != "" {
 		s.NotReady, s.NotReadySince = r.NotReady, r.Since

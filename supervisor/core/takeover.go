@@ -81,7 +81,7 @@ func (ls *lives) reinstateLingering(n, s *node) {
 func (p *schedule) finishTakeovers() {
 	for _, path := range slices.Sorted(maps.Keys(p.nodes.outgoing)) {
 		n, s := p.nodes.lingeringAt(path), p.nodes.byPath[path]
-		if n != nil && (slices.ContainsFunc(s.children, (*node).endsTakeover) || !slices.ContainsFunc(s.children, p.mayTakeOver)) {
+		if n != nil && (slices.ContainsFunc(s.children, p.endsTakeover) || !slices.ContainsFunc(s.children, p.mayTakeOver)) {
 			p.add(func() { p.lives.stopLingering(n) })
 		}
 	}
@@ -89,8 +89,8 @@ func (p *schedule) finishTakeovers() {
 
 // endsTakeover reports whether the instance n has proved that it serves, or moves with volumes, whose last pass waits for
 // every process that uses them.
-func (n *node) endsTakeover() bool {
-	return n.life.isServing() && !n.isOnTrial() || n.hasVolumes() && n.plannedMove() != nil
+func (p *schedule) endsTakeover(n *node) bool {
+	return p.isInService(n) && !n.isOnTrial() || n.hasVolumes() && n.plannedMove() != nil
 }
 
 // mayTakeOver reports whether the instance n can still come to serve while the single worker keeps its room.

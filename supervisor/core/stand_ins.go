@@ -1,0 +1,130 @@
+package core
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file is about a child that has no instance in service because a node is suspect. If it starts first in updates, it may run
+// twice, so it gets an extra instance (extra.go): its *stand-in*. The leader proposes that, because a tree knows neither the room on
+// other nodes nor the children of other trees that the stand-in would need.
+//
+// The regular instance is always the one that stays. The child's outage ends when a regular instance is in service again, on the
+// same node after a pause, or on another node after a loss. The stand-in then is an extra instance like any other, and is removed
+// unless an update needs it.
+//
+// A stand-in can harm nothing. It tries no change, and gets no turn (admission.go). It is removed if it exits, and that counts for
+// nothing. It gives up its room to a regular instance. Each outage has only one stand-in, so none of this can become a loop.
+
+// isStandIn reports whether n is the stand-in of its child.
+func (ex *extraInstances) isStandIn(n *node) bool { return ex.isExtra(n) && ex.hasHadStandIn(n.parent) }
+
+// hasHadStandIn reports whether the supervisor of instances s has been given a stand-in in its current outage.
+func (ex *extraInstances) hasHadStandIn(s *node) bool {
+	_, has := ex.standIns[s.path]
+	return has
+}
+
+// WantedStandIns returns a request for each child that wants a stand-in because of an instance on the given node, in start order.
+// It is the request of that instance.
+func (t *Tree) WantedStandIns(host string) (reqs []tree.Request) {
+	wanted := make(map[*node]bool)
+	for _, n := range t.hosts.workersOnHost(host) {
+		if !wanted[n.parent] && t.turns.wantsStandIn(n) {
+			wanted[n.parent], reqs = true, append(reqs, n.placementRequest())
+		}
+	}
+	return reqs
+}
+
+// wantsStandIn reports whether n is an unheard instance whose work only a stand-in can do.
+func (tn *turns) wantsStandIn(n *node) bool {
+	if !tn.isUnheard(n) || !n.hasStandIns() || !n.shouldServe() || !tn.mayHaveStandIn(n) {
+		return false
+	}
+	s := n.parent
+	hasOther := tn.extras.counts[s.path] > 0 || tn.nodes.outgoing[s.path] != nil
+	return n.effectivePause() == nil && !tn.otherTrees.startsBlocked && !hasOther && !tn.extras.hasHadStandIn(s) && tn.isInOutage(s)
+}
+
+// mayHaveStandIn reports whether the spec of the instance n allows a stand-in. A worker without ports has no clients that wait,
+// and a second process might do its work twice. A temporary worker would not start again if its node were lost.
+func (tn *turns) mayHaveStandIn(n *node) bool {
+	_, policy := tn.nodes.plannedPolicy(n, tree.CauseNodeLost)
+	return tn.extras.startsFirst(n, policy) && len(n.spec.Program.Ports) > 0 && !n.hasVolumes() && n.isRestartableWorker()
+}
+
+// isInOutage reports whether a regular instance of s should serve, and none is in service.
+func (tn *turns) isInOutage(s *node) bool {
+	regular, _ := tn.extras.splitInstances(s)
+	return s.down == "" && !slices.ContainsFunc(regular, tn.isInService) && slices.ContainsFunc(regular, (*node).shouldServe)
+}
+
+// onStandIn adds the stand-in for an instance, if it is still wanted.
+func (tn *turns) onStandIn(in tree.StandIn) error {
+	n := tn.nodes.byPath[in.Path]
+	if n == nil || !tn.wantsStandIn(n) {
+		return tree.ErrStale
+	}
+	tn.extras.setOutageEnd(n.parent.path, 0)
+	tn.addExtra(n.parent, extraRequest{why: newMessage("stand-in", text(n.path))})
+	return nil
+}
+
+// onStandInEnd removes the stand-in n, which has exited without an order.
+func (tn *turns) onStandInEnd(n *node, how text) {
+	tn.lives.setIdlePhase(n, tree.PhaseStopped)
+	tn.dropExtras(n.parent, false, newMessage("stand-in.ended", how))
+}
+
+// removeUselessStandIn removes the stand-in of s if it cannot run, or if no regular instance finds room beside it.
+func (p *schedule) removeUselessStandIn(s *node) {
+	regular, extras := p.extras.splitInstances(s)
+	hasRoom := func(n *node) bool { return n.shouldServe() && !p.findsNoRoom(n) }
+	switch {
+	case slices.ContainsFunc(extras, p.cannotServe):
+		p.add(func() { p.dropExtras(s, false, newMessage("stand-in.unplaced")) })
+	case len(extras) > 0 && !slices.ContainsFunc(regular, hasRoom):
+		p.add(func() { p.dropExtras(s, false, newMessage("stand-in.gives-way")) })
+	}
+}
+
+// endOutages ends the outages that are over. Once their node is back or lost, the regular instances have the Deadline of an
+// update to come up. Without that limit, a stand-in could hold up drains and updates for ever.
+func (p *schedule) endOutages() {
+	for _, path := range slices.Sorted(maps.Keys(p.extras.standIns)) {
+		s, end := p.nodes.byPath[path], p.extras.standIns[path]
+		switch {
+		case s == nil || s.isWorker() || !s.spec.Many() || !p.isInOutage(s):
+			p.add(func() { p.extras.forgetOutage(path) })
+		case slices.ContainsFunc(s.children, p.isUnheard):
+		case end == 0:
+			_, policy := p.nodes.plannedPolicy(s.children[0], tree.CauseNodeLost)
+			p.add(func() { p.extras.setOutageEnd(path, p.at.Time+policy.Deadline) })
+		case p.hasReached(end):
+			p.add(func() { p.extras.forgetOutage(path) })
+		}
+	}
+}
+
+func (ex *extraInstances) setOutageEnd(path string, end time.Duration) {
+	standIns := make(map[string]time.Duration)
+	maps.Copy(standIns, ex.standIns)
+	standIns[path] = end
+	ex.standIns = standIns
+}
+
+// forgetOutage makes the stand-in of a child an ordinary extra instance.
+func (ex *extraInstances) forgetOutage(path string) {
+	ex.standIns = maps.Clone(ex.standIns)
+	delete(ex.standIns, path)
+	if len(ex.standIns) == 0 {
+		ex.standIns = nil
+	}
+	if s := ex.nodes.byPath[path]; s != nil {
+		s.walk(ex.changes.markChanged)
+	}
+}
