@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"log/slog"
 	"net"
 	"os"
 	"os/exec"
@@ -238,6 +239,26 @@ func TestDetach(t *testing.T) {
 	}
 	if live := h.next().Live(); len(live) != 1 || live[0].PID != pid || !running(pid) {
 		t.Fatalf("adopted %+v", live)
+	}
+}
+
+// TestKillByPreviousRunnerIsNoWarning: a process that was killed just before a change of runners has not been late.
+func TestKillByPreviousRunnerIsNoWarning(t *testing.T) {
+	h := newHeirs(t, 2)
+	g := h.next()
+	g.start(Spec{Argv: []string{"sleep", "1000"}})
+	g.wait("c", Up)
+	resume := freeze(t, h.keeper.Process.Pid) // so that only the next runner learns of the exit
+	g.Kill("c")
+	h.crash(g)
+	resume()
+	var log strings.Builder
+	r := h.attach()
+	r.log = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	g = startRig(t, r)
+	g.wait("c", Exited)
+	if err := g.stop(); err != nil || log.Len() > 0 {
+		t.Errorf("error %v, and the log has: %s", err, &log)
 	}
 }
 

@@ -129,6 +129,7 @@ func (p *proc) restoreFromNote(n note) {
 	p.stop.grace = n.Grace
 	p.stop.signalledAt = n.StopAt
 	p.stop.requested = n.StopAt != 0
+	p.stop.outOfTime = p.stop.requested && n.StopSig == syscall.SIGKILL
 	if n.Unwell != nil {
 		p.stop.unhealthy, p.health.liveness = *n.Unwell, *n.Unwell
 		if n.Up {
