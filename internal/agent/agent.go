@@ -156,6 +156,8 @@ func (a *Agent) handleNextInput(ctx context.Context) error {
 		a.onSessionEvent(m)
 	case h := <-a.cfg.Health:
 		a.health = &h
+	case <-a.cfg.KeeperChecks:
+		a.cfg.AnswerKeeper()
 	case <-a.introduce:
 		a.restartSession()
 	case <-a.cfg.Ports.Changed():

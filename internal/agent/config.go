@@ -172,6 +172,10 @@ type Config struct {
 	// last value.
 	Health <-chan link.Health
 
+	// KeeperChecks, if set, signals each check of the keeper. The main loop then calls AnswerKeeper, which must not block.
+	KeeperChecks <-chan struct{}
+	AnswerKeeper func()
+
 	// Env is added to the environment of each child. Keys of the program override it.
 	Env map[string]string
 	// Logger; nil = discard.
@@ -187,6 +191,8 @@ func (c *Config) Validate() error {
 		return errors.New("cannot use agent config: Runner is missing")
 	case c.Dial == nil:
 		return errors.New("cannot use agent config: Dial is missing")
+	case c.KeeperChecks != nil && c.AnswerKeeper == nil:
+		return errors.New("cannot use agent config: KeeperChecks needs AnswerKeeper")
 	case c.Redial < 0 || c.DialTimeout < 0 || c.SendTimeout < 0 || c.Silence < 0 || c.Alone < 0:
 		return errors.New("cannot use agent config: a time is negative")
 	}

@@ -45,6 +45,7 @@
 //   - The process is killed: the children keep running, and the keeper starts another agent. The keeper
 //     holds a copy of the cluster port, so a connection that arrives in between is answered late, by the
 //     next agent.
+//   - The process hangs: the keeper kills it, with the same outcome.
 //   - The keeper is killed: the whole node dies at once.
 //
 // # How it is tested

@@ -333,13 +333,16 @@ func (n *Node) dialFromBindAddress(ctx context.Context, addr string) (net.Conn, 
 
 func (n *Node) openAgent() (err error) {
 	times := decide.TimesOf(n.settings.Profile)
-	n.agent, err = agent.New(agent.Config{
+	cfg := agent.Config{
 		Node: n.self, Labels: n.labelsFunc(), Runner: n.table, Ports: n.openRelayController(), Folders: n.storeHost.FoldersOf, Placed: n.isPlacedHere, Dial: n.connectToLeader,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
 		Reported: readReportedStarts(n.dir), WaitingStarts: n.waitingStarts,
 		Seed: n.self.BootSeq, End: n.stopAllChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
-	})
-	if err != nil {
+	}
+	if n.runner != nil {
+		cfg.KeeperChecks, cfg.AnswerKeeper = n.runner.KeeperChecks(), n.runner.AnswerKeeper
+	}
+	if n.agent, err = agent.New(cfg); err != nil {
 		return err
 	}
 	n.resendLabelsOnRegister()

@@ -41,6 +41,9 @@ func addReportedStart(dir, boot string) error {
 // runAgent runs the agent, and then records this start if the agent has reported all its restarts.
 func (n *Node) runAgent(ctx context.Context) error {
 	err := n.agent.Run(ctx)
+	if n.runner != nil {
+		n.runner.Exiting()
+	}
 	if !n.agent.AllReported() {
 		return err
 	}

@@ -21,7 +21,7 @@ func Command() *cli.Command {
 	return &cli.Command{
 		Name: "upgrade", Usage: "switch a running node to a new selfware version without restarting its programs",
 		Description: "   The node switches to the new binary in place. Its children are not restarted or signalled, and the node\n" +
-			"   is unavailable for a few hundred milliseconds. If the new binary does not start, or exits soon after,\n" +
+			"   is unavailable for a few hundred milliseconds. If the new binary does not start, or soon exits or hangs,\n" +
 			"   the node goes back to the previous binary.\n\n" +
 			"   One hour after the last node was upgraded, the cluster turns on the features of the new version. From\n" +
 			"   then on, no node can go back to the previous version. Use --finish to do this immediately. If you\n" +

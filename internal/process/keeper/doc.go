@@ -34,7 +34,7 @@
 //   - The agent crashes, is killed, or exits with a code other than 0: the children keep running, and
 //     the keeper starts another agent after 0.1 to 5 seconds. With code 0 the node stops.
 //   - The agent hangs: the children keep running, exclusive children until their deadline. The keeper
-//     waits for the agent.
+//     kills the agent when it has missed its checks, and starts another (checks.go).
 //   - The keeper is killed: everything that it has started dies. If the watcher is killed at the same
 //     moment, processes that the parent-death signal does not reach are killed at the next start. Those
 //     are processes behind a shell, daemons, and programs that have changed their user. The agent

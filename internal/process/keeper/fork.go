@@ -199,6 +199,7 @@ func (k *Keeper) forkAgent() error {
 	k.procs.lock()
 	k.procs.agentStatus = nil
 	k.procs.agentRan = false
+	k.procs.agentLoopRuns = false
 	k.procs.lastWord = ""
 	k.procs.isNewRelease = k.isOnTrial() && k.upgrade.formerLevel < release.Level
 	k.procs.mu.Unlock()

@@ -9,11 +9,13 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/priority"
+	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/keeper/watcher"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
@@ -89,6 +91,9 @@ type Keeper struct {
 	reaping  sync.Mutex
 	work     []*wire.Message // guarded by procs.mu
 	requests chan *upgradeRequest
+	answers  chan struct{} // capacity 1; signals that the agent has answered a check
+	// busyReaders is how many messages of agents are being handled. That can take long, since closing a file may hang.
+	busyReaders atomic.Int32
 
 	// ---
 	swept  bool // the leftovers of an earlier keeper have been killed
@@ -106,6 +111,7 @@ type Keeper struct {
 
 	agentStarted  time.Time // when the agent was started
 	agentRestarts int
+	checks        checkCounter
 	due           *time.Timer     // triggers onTimer
 	stopRequested <-chan struct{} // closed when the node must stop
 	ending        bool
@@ -160,7 +166,7 @@ func newKeeper(c Config) (*Keeper, error) {
 	k := &Keeper{
 		cfg: c, log: c.Logger, wake: make(chan struct{}, 1), forked: make(chan struct{}, 1),
 		requests: make(chan *upgradeRequest), due: time.NewTimer(0), hidden: hideInheritedFDs(), terminal: HasTerminal(),
-		ipcLock: withholdLockCapability(),
+		answers: make(chan struct{}, 1), ipcLock: withholdLockCapability(),
 	}
 	if k.log == nil {
 		k.log = slog.New(slog.DiscardHandler)
@@ -224,6 +230,8 @@ func (k *Keeper) mainLoop(ctx context.Context) int {
 	asked := k.stopRequested
 	look := time.NewTimer(idleTime)
 	defer look.Stop()
+	check := time.NewTicker(checkInterval)
+	defer check.Stop()
 	select {
 	case <-watcher.Early:
 		k.beginStop()
@@ -249,6 +257,11 @@ func (k *Keeper) mainLoop(ctx context.Context) int {
 			look.Reset(k.shrinkIfIdle())
 		case <-k.due.C:
 			k.onTimer()
+		case <-check.C:
+			k.killUnresponsiveAgent()
+		case <-k.answerThatEndsTrial():
+			k.finishUpgrade(nil)
+			wait.Wake(k.answers) // killUnresponsiveAgent must see the answer too
 		case r := <-k.requests:
 			k.beginUpgrade(r)
 		case <-asked:
@@ -366,7 +379,7 @@ func (k *Keeper) onAgentExit(status unix.WaitStatus, ran, ever bool) (code int, 
 		return 0, true // perhaps it got SIGTERM before it could handle it
 	case k.ending, code == 0, code == Over:
 		return code, true
-	case !ever && k.procs.isEmpty():
+	case !ever && !k.checks.isHung && k.procs.isEmpty():
 		return code, true // the node never worked, so another try would not help
 	default:
 		k.scheduleAgentRestart(status)
@@ -423,6 +436,8 @@ func (k *Keeper) onTimer() {
 func (k *Keeper) startAgent() {
 	k.rollBackIfFormerIsTooOld()
 	k.agentStarted = time.Now()
+	k.checks.startOver()
+	k.takeAnswer() // of the previous agent
 	err := k.forkAgent()
 	if err != nil {
 		k.log.Error("cannot start the agent", "err", err)

@@ -66,6 +66,9 @@ func keeperMain(words []string) int {
 	if short, err := time.ParseDuration(os.Getenv("KEEPER_TEST_TRIAL")); err == nil && filepath.Base(exe) == actsAs+"hangs" {
 		*keeper.TrialTime = short
 	}
+	if words[1] == "never-answers" {
+		*keeper.CheckInterval = time.Millisecond
+	}
 	if path := os.Getenv("KEEPER_TEST_MAP"); path != "" {
 		mapFirstPage(path)
 	}
@@ -123,7 +126,7 @@ func agentMain(fd int, words []string) int {
 		return 0
 	}
 	a.send(&wire.Message{Op: wire.Attach})
-	if what != "hangs" {
+	if what != "hangs" && what != "never-answers" {
 		a.send(&wire.Message{Op: wire.Sweep})
 	}
 	go a.listen(what)
@@ -141,10 +144,11 @@ func agentMain(fd int, words []string) int {
 }
 
 type agent struct {
-	conn  *wire.Conn
-	dir   string
-	lives map[string]int
-	end   chan int
+	conn   *wire.Conn
+	dir    string
+	lives  map[string]int
+	end    chan int
+	checks int // how many it has received
 }
 
 func (a *agent) send(all ...*wire.Message) {
@@ -186,6 +190,8 @@ func (a *agent) listen(what string) {
 			fmt.Println("exited", m.Key, m.Number, m.Fenced)
 		case wire.Stored:
 			fmt.Println("stored", m.Key)
+		case wire.Check:
+			a.onCheck(what)
 		case wire.NewRelease:
 			fmt.Println("new-release")
 		case wire.Yield:
@@ -230,8 +236,10 @@ func (a *agent) begin(what string) {
 		more := make(chan os.Signal, 1)
 		signal.Notify(more, unix.SIGUSR1)
 		fmt.Println("pid", os.Getpid())
-		<-more
-		a.send(&wire.Message{Op: wire.Status, Note: []byte(strings.Repeat("é", 2000))})
+		go func() { // the agent must keep answering checks
+			<-more
+			a.send(&wire.Message{Op: wire.Status, Note: []byte(strings.Repeat("é", 2000))})
+		}()
 	case "slow":
 		if len(a.lives) == 0 {
 			a.slow()

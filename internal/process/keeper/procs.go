@@ -76,15 +76,16 @@ type processTable struct {
 	unrecorded []*proc // ended, but not yet in leftover.Record
 	handovers  []handover
 
-	conn         *wire.Conn       // to the agent; nil if there is none
-	watcher      int              // its pid; 0 = none
-	agent        int              // its pid; 0 = none
-	agentStatus  *unix.WaitStatus // how the agent exited, until checkAgent handles that
-	agentRan     bool             // the current agent has sent Running
-	anyAgentRan  bool             // any agent has sent Running
-	isNewRelease bool             // the current agent gets wire.NewRelease
-	lastWord     string           // the agent's reason for exiting, from wire.LastWord
-	stopTime     time.Duration    // from wire.StopTime; 0 = no agent has sent it
+	conn          *wire.Conn       // to the agent; nil if there is none
+	watcher       int              // its pid; 0 = none
+	agent         int              // its pid; 0 = none
+	agentStatus   *unix.WaitStatus // how the agent exited, until checkAgent handles that
+	agentRan      bool             // the current agent has sent Running
+	agentLoopRuns bool             // the current agent has sent Answer, and not yet Exiting
+	anyAgentRan   bool             // any agent has sent Running
+	isNewRelease  bool             // the current agent gets wire.NewRelease
+	lastWord      string           // the agent's reason for exiting, from wire.LastWord
+	stopTime      time.Duration    // from wire.StopTime; 0 = no agent has sent it
 }
 
 func newProcs() (*processTable, error) {

@@ -48,12 +48,14 @@ func (k *Keeper) readMessages(conn *wire.Conn) {
 		if err != nil {
 			break
 		}
+		k.busyReaders.Add(1)
 		if m.Op == wire.Attach {
 			closeAll(m.FDs)
 			k.attachAgent(conn)
-			continue
+		} else {
+			k.receiveMessage(conn, m)
 		}
-		k.receiveMessage(conn, m)
+		k.busyReaders.Add(-1)
 	}
 	k.procs.lock()
 	if k.procs.conn == conn {
@@ -127,6 +129,11 @@ func (k *Keeper) applyMessage(m *wire.Message, files []*storedFile) (unused []*s
 	case wire.Running:
 		l.agentRan, l.anyAgentRan = true, true
 		wait.Wake(k.wake)
+	case wire.Answer:
+		l.agentLoopRuns = true
+		wait.Wake(k.answers)
+	case wire.Exiting:
+		l.agentLoopRuns = false
 	case wire.Spawn, wire.Sweep:
 		k.work = append(k.work, m)
 		wait.Wake(k.wake)

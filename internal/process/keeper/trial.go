@@ -14,12 +14,11 @@ import (
 )
 
 // trialTime is how long the agent of a new binary may take until it reports Running. The agent of the
-// previous binary gets the same time after a rollback. Both times and yieldTime add up to upgradeTime.
-// Tests set a shorter time.
+// previous binary gets the same time after a rollback. Tests set a shorter time.
 var trialTime = 10 * time.Second
 
 // proofTime is how long the new agent must keep running after it has reported Running. If it cannot
-// apply a log entry, or fails with a peer, that shows within this time.
+// apply a log entry, or fails with a peer, that shows within this time. Then it must answer a check.
 const proofTime = time.Second
 
 // rolledBack is part of the answer to an upgrade that was rolled back. The command of another release reads it.
@@ -72,13 +71,24 @@ func (k *Keeper) onAgentRunning() {
 func (k *Keeper) onTrialTimeout() {
 	switch r := k.upgrade; {
 	case r.runs:
-		k.finishUpgrade(nil)
+		r.awaitsAnswer = true
+		k.takeAnswer() // an earlier answer proves nothing
+		k.sendCheck()
 	case k.isOnTrial():
 		r.late = true
 		k.procs.signalAgent(unix.SIGKILL)
 	default:
 		k.finishUpgrade(fmt.Errorf("the agent did not start within %v", trialTime))
 	}
+}
+
+// answerThatEndsTrial returns the channel of the agent's answers if the trial lacks only an answer, and otherwise nil.
+// If no answer comes, killUnresponsiveAgent kills the agent, and the keeper rolls back.
+func (k *Keeper) answerThatEndsTrial() <-chan struct{} {
+	if k.isOnTrial() && k.upgrade.awaitsAnswer && !k.checks.isHung {
+		return k.answers
+	}
+	return nil
 }
 
 // describeAgentExit says what was wrong with an agent that has exited.
@@ -88,6 +98,8 @@ func (k *Keeper) describeAgentExit(s unix.WaitStatus) string {
 	switch r := k.upgrade; {
 	case r != nil && r.late:
 		return fmt.Sprintf("did not start within %v", trialTime)
+	case k.checks.isHung:
+		return fmt.Sprintf("hung, and was killed after %d checks without an answer", k.checks.missed)
 	case k.procs.lastWord != "":
 		return "exited: " + describeWaitStatus(s) + ": " + k.procs.lastWord
 	}

@@ -31,9 +31,9 @@ import (
 //     keeper refuses a binary that is too old (releases.go).
 //  2. The keeper tells the agent to exit without stopping its children.
 //  3. The main thread writes the state to a memory file and executes the new binary, which reads it.
-//  4. The new binary is on trial (trial.go): its agent must run within trialTime, and then keep running
-//     for proofTime. Otherwise the keeper rolls back: it executes the previous binary with the current
-//     state. It has kept a descriptor of that binary, whose file may be gone by then.
+//  4. The new binary is on trial (trial.go): its agent must run within trialTime, keep running for
+//     proofTime, and then answer a check. Otherwise the keeper rolls back: it executes the previous binary
+//     with the current state. It has kept a descriptor of that binary, whose file may be gone by then.
 //
 // After that, agents are restarted as usual until one keeps running: there is no second rollback.
 //
@@ -47,10 +47,10 @@ const (
 	versionWord  = "__selfware_keeper_versions"
 	// replyTimeout limits the wait for another binary to print its versions, and for a keeper to answer.
 	// yieldTime is how long an agent may take to exit without its children. upgradeTime limits a whole
-	// upgrade.
+	// upgrade: yieldTime, trialTime, the checks that a hung agent misses, and trialTime after the rollback.
 	replyTimeout = 5 * time.Second
 	yieldTime    = 10 * time.Second
-	upgradeTime  = 30 * time.Second
+	upgradeTime  = 40 * time.Second
 	// spareDescriptors is more than the number of descriptors that a new binary opens before it parks
 	// the stored files.
 	spareDescriptors = 16
@@ -129,10 +129,11 @@ type upgradeRequest struct {
 	versions string // of the state that it reads
 	yielding bool   // the agent was told to yield
 	// In the new binary:
-	former      int  // a descriptor of the previous binary, for a rollback; 0 = none
-	formerLevel int  // of the previous binary; 0 if it has not answered
-	runs        bool // the new agent has sent Running
-	late        bool // the new agent did not send Running in time
+	former       int  // a descriptor of the previous binary, for a rollback; 0 = none
+	formerLevel  int  // of the previous binary; 0 if it has not answered
+	runs         bool // the new agent has sent Running
+	awaitsAnswer bool // proofTime is over
+	late         bool // the new agent did not send Running in time
 	// In the previous binary, after a rollback: the reason for the rollback.
 	failed string
 	// In a binary that has executed itself after a failed exec: the answer.

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
@@ -197,6 +198,10 @@ func (r *Runner) onKeeperMessage(m *wire.Message) {
 	closeAll(m.FDs) // none is expected
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if m.Op == wire.Check { // under mu, so that a runner that is stuck passes on no check
+		wait.Wake(r.keeperChecks)
+		return
+	}
 	if m.Op == wire.Yield {
 		if !r.yielded {
 			r.yielded = true

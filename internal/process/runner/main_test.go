@@ -122,6 +122,11 @@ func nodeMain(dir string, fd int, commands []string) {
 			fmt.Println(e.Kind, e.PID)
 		}
 	}()
+	go func() {
+		for range r.KeeperChecks() {
+			r.AnswerKeeper()
+		}
+	}()
 	r.Running()
 	r.Run(context.Background())
 }

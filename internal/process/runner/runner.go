@@ -69,10 +69,11 @@ type Runner struct {
 	baseEnv   []string
 	leftovers int
 
-	keeper     *Keeper
-	portFilter *portfilter.Filter
-	keeperLost chan struct{} // closed when the connection to the keeper has ended
-	yield      chan struct{} // closed when the keeper wants this process to exit
+	keeper       *Keeper
+	portFilter   *portfilter.Filter
+	keeperLost   chan struct{} // closed when the connection to the keeper has ended
+	yield        chan struct{} // closed when the keeper wants this process to exit
+	keeperChecks chan struct{} // capacity 1; see KeeperChecks
 
 	helperPoller *logs.Poller // pipes on which helpers report that exec failed
 	notifyPoller *logs.Poller // NOTIFY_SOCKETs
@@ -123,7 +124,7 @@ func New(c Config) (*Runner, error) {
 	c.setDefaults()
 	r := &Runner{
 		cfg: c, log: c.Logger, baseEnv: baseEnv(), events: newEventQueue(), checkSlots: make(chan struct{}, maxConcurrentChecks),
-		keeper: c.Keeper, keeperLost: make(chan struct{}), yield: make(chan struct{}),
+		keeper: c.Keeper, keeperLost: make(chan struct{}), yield: make(chan struct{}), keeperChecks: make(chan struct{}, 1),
 		wakeSpawner: make(chan struct{}, 1), quit: make(chan struct{}), idle: make(chan struct{}),
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
 		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps, pacing: newPacing(),
@@ -195,6 +196,17 @@ func (r *Runner) Events() <-chan Event { return r.events.out }
 // Running tells the keeper that the node has begun its work. From now on, the keeper restarts this
 // process if it exits.
 func (r *Runner) Running() { r.sendToKeeper(&wire.Message{Op: wire.Running}) }
+
+// KeeperChecks returns a channel that signals each check of the keeper. The main loop of this process must then call
+// AnswerKeeper. The keeper kills a process that misses too many checks.
+func (r *Runner) KeeperChecks() <-chan struct{} { return r.keeperChecks }
+
+// AnswerKeeper answers a check from KeeperChecks.
+func (r *Runner) AnswerKeeper() { r.sendToKeeper(&wire.Message{Op: wire.Answer}) }
+
+// Exiting tells the keeper that the main loop has ended, and answers no more checks. The keeper then allows this process
+// more time.
+func (r *Runner) Exiting() { r.sendToKeeper(&wire.Message{Op: wire.Exiting}) }
 
 // Yield returns a channel that is closed when the keeper wants this process to exit for an upgrade, and
 // to leave its children running. See Detach.

@@ -177,10 +177,26 @@ func TestPausedAgent(t *testing.T) {
 	if moved == 0 {
 		t.Error("there was no exclusive child")
 	}
-	if err := syscall.Kill(agent, syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
+	_ = syscall.Kill(agent, syscall.SIGCONT) // its keeper may have replaced it
 	c.settledOn("the agent goes on", paths)
+}
+
+// TestHungAgentIsReplaced: with the default profile, the next agent is there before the node counts as lost, and before its
+// lease expires.
+func TestHungAgentIsReplaced(t *testing.T) {
+	need.TestAll(t)
+	c := startCluster(t, 3, "patient")
+	text, paths := keptTree()
+	c.Apply(text)
+	before := c.settledOn("first start", paths)
+	for _, victim := range []*lab.Node{c.Follower(), c.Leader()} {
+		hung := c.AgentPID(victim)
+		poll.StopProcess(t, hung)
+		poll.Until(t, "P5: another agent on "+victim.Name, func() bool { return c.AgentPID(victim) != hung })
+		what := "the replacement of the agent of " + victim.Name
+		c.RequireSameProcesses(what, before, c.settledOn(what, paths))
+	}
+	c.requireNoRestarts()
 }
 
 // escapingTree has exclusive children whose programs the kernel does not end with their keeper:

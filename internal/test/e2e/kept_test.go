@@ -9,7 +9,20 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
 )
+
+// suspendAgentAndKeeper makes a node unreachable while its children keep running. A keeper that ran would replace the agent.
+func (c *counterCluster) suspendAgentAndKeeper(n *lab.Node) (resume func()) {
+	c.T.Helper()
+	keeper, agent := n.PID(), c.AgentPID(n)
+	poll.StopProcess(c.T, keeper)
+	poll.StopProcess(c.T, agent)
+	return sync.OnceFunc(func() {
+		_ = syscall.Kill(agent, syscall.SIGCONT)
+		_ = syscall.Kill(keeper, syscall.SIGCONT)
+	})
+}
 
 func TestRunWithVolumeOutlastsLossOfItsNode(t *testing.T) {
 	c := newCounterCluster(t, 3)
@@ -17,13 +30,10 @@ func TestRunWithVolumeOutlastsLossOfItsNode(t *testing.T) {
 	home, other := c.homeAndOther()
 	c.leadElsewhere(home)
 	c.waitForCounting(home, "v1")
-	before, agent := lab.Workers(c.Status())[counterPath], c.AgentPID(home)
+	before := lab.Workers(c.Status())[counterPath]
 	i := slices.Index(c.Nodes, other)
 	c.Nodes[0], c.Nodes[i] = other, c.Nodes[0] // commands go through the first node
-	if err := syscall.Kill(agent, syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
-	resume := sync.OnceFunc(func() { _ = syscall.Kill(agent, syscall.SIGCONT) }) // its keeper may have replaced it
+	resume := c.suspendAgentAndKeeper(home)
 	defer resume()
 	c.expect("may still be serving", "status")
 	resume()
@@ -51,11 +61,7 @@ func TestJobAndPausedChildOutlastLossOfTheirNode(t *testing.T) {
 		return ""
 	}
 	before := lab.Workers(c.Wait("both run", bothRun))
-	agent := c.AgentPID(home)
-	if err := syscall.Kill(agent, syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
-	resume := sync.OnceFunc(func() { _ = syscall.Kill(agent, syscall.SIGCONT) }) // its keeper may have replaced it
+	resume := c.suspendAgentAndKeeper(home)
 	defer resume()
 	c.expect("nothing takes its place", "why", "shop/dump")
 	resume()

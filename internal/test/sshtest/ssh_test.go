@@ -215,9 +215,9 @@ func testDeadMachine(t *testing.T) {
 }
 
 func testHungNode(t *testing.T) {
-	const agent = `$(cat /proc/$(cat /run/selfware/pid)/task/*/children)`
-	expect(t, 0, "n2", "selfware-node raft transfer n2 2>&1 | cat") // n2 may lead already
-	check(t, runOnMachine(t, 1, "kill -STOP "+agent))
-	defer runOnMachine(t, 1, "kill -CONT "+agent)
+	const node = `$(cat /run/selfware/pid) $(cat /proc/$(cat /run/selfware/pid)/task/*/children)` // a running keeper would replace the agent
+	expect(t, 0, "n2", "selfware-node raft transfer n2 2>&1 | cat")                               // n2 may lead already
+	check(t, runOnMachine(t, 1, "kill -STOP "+node))
+	defer runOnMachine(t, 1, "kill -CONT "+node)
 	expectFirstMachineIsSkipped(t)
 }

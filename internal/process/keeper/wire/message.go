@@ -68,6 +68,10 @@ const (
 	// when the agent's connection ends. There is no answer: the agent reads the cgroup's files.
 	Freeze
 	Thaw
+	// Answer answers Check. It comes from the agent's main loop, and so shows that the agent works.
+	Answer
+	// Exiting says that the agent's main loop has ended, so that no further Answer comes.
+	Exiting
 )
 
 // Messages of a keeper to its agent.
@@ -110,6 +114,8 @@ const (
 	// NewRelease follows Welcome if the keeper has just taken over from an earlier release, and rolls back if this
 	// agent exits.
 	NewRelease
+	// Check asks for an Answer. An agent that misses too many checks is killed.
+	Check
 )
 
 // Message is a message in either direction. Its Op tells which fields are used.

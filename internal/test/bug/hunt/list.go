@@ -170,6 +170,8 @@ var bugs = []bug{
 
 	{name: "keeper-ignores-deadline", promise: "P13", what: "the keeper kills nothing when the lease expires", pkg: "internal/process/runner", test: "TestExclusiveWithoutAgent"},
 	{name: "keeper-starts-expired", promise: "P13", what: "the keeper starts an exclusive child after the lease", pkg: "internal/process/runner", test: "TestExclusive"},
+	{name: "hung-agent-kept", promise: "P5", what: "the keeper waits for a hung agent for ever", pkg: "internal/process/keeper", test: "TestHungAgentIsReplaced", budget: time.Minute},
+	{name: "trial-needs-no-answer", promise: "P5", what: "an upgrade succeeds although the new agent hangs", pkg: "internal/process/keeper", test: "TestRollbackOfHungAgent", says: "P5: "},
 	{name: "hold-revives", promise: "P13", what: "a late renewal cancels an overdue kill", pkg: "internal/process/keeper", test: "TestHoldDoesNotRevive"},
 	{name: "group-left-behind", promise: "P13", what: "subprocesses outlive the main process", pkg: "internal/process/runner", test: "TestGroupDiesWithItsLeader"},
 	{name: "killed-by-pid-alone", promise: "P13", what: "an unrelated process with a reused pid is killed", pkg: "internal/process/runner", test: "TestLeftoversAreNeverKilledByPidAlone"},
