@@ -14,13 +14,13 @@ import (
 type dependencyGraph struct {
 	v fsm.View
 	// more returns further children that a child needs.
-	more func(child string) []string
+	more func(g *dependencyGraph, child string) []string
 	// The remaining fields are caches, by child.
 	direct map[string][]string
 	needs  map[string]map[string]bool
 }
 
-func newDependencyGraph(v fsm.View, more func(child string) []string) *dependencyGraph {
+func newDependencyGraph(v fsm.View, more func(g *dependencyGraph, child string) []string) *dependencyGraph {
 	return &dependencyGraph{v: v, more: more, direct: make(map[string][]string), needs: make(map[string]map[string]bool)}
 }
 
@@ -61,7 +61,7 @@ func (g *dependencyGraph) directNeeds(child string) []string {
 	if needs, known := g.direct[child]; known || !found {
 		return needs
 	}
-	needs := slices.Clone(g.more(child))
+	needs := slices.Clone(g.more(g, child))
 	for worker := range c.All() {
 		if !worker.Worker() {
 			continue
@@ -93,18 +93,18 @@ func childrenBefore(parent core.Inspected, at string) (children []string) {
 	return children
 }
 
-// listStartConditions returns the children at and below the siblings that a child, or a supervisor above it, names in starts_after.
-func listStartConditions(v fsm.View, child string) (children []string) {
-	t := v.Tree(tree.TreeName(child))
-	for at := child; strings.Contains(at, "/"); at = path.Dir(at) {
-		c, found := t.Find(at)
-		if !found { // the supervisor of a worker that is leaving the tree
-			break
+// listAwaitedChildren returns the children that a child names in starts_after, and that its tree names in after.
+func (g *dependencyGraph) listAwaitedChildren(child string) (children []string) {
+	awaited := slices.Clone(g.v.Tree(tree.TreeName(child)).Spec().After)
+	c, _ := g.find(child)
+	for worker := range c.All() {
+		for _, on := range worker.Spec().StartsAfter {
+			awaited = append(awaited, path.Dir(child)+"/"+on.ID)
 		}
-		for _, on := range c.Spec().StartsAfter {
-			if sibling, found := t.Find(path.Dir(at) + "/" + on.ID); found {
-				children = append(children, childrenBelow(sibling)...)
-			}
+	}
+	for _, top := range awaited {
+		if c, found := g.find(top); found {
+			children = append(children, childrenBelow(c)...)
 		}
 	}
 	return children

@@ -56,7 +56,7 @@ func newDrainOrder(v fsm.View, now time.Duration, leavers []tree.Request) *drain
 		now: now, leavers: make(map[string]bool), companions: make(map[string][]string),
 		stages: make(map[string]moveStage), waits: make(map[string]bool), stopping: stoppingChildren(v),
 	}
-	o.dependencyGraph = newDependencyGraph(v, func(child string) []string { return o.companions[child] })
+	o.dependencyGraph = newDependencyGraph(v, func(_ *dependencyGraph, child string) []string { return o.companions[child] })
 	for _, r := range leavers {
 		o.leavers[r.Path] = true
 	}

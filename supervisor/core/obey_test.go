@@ -25,7 +25,7 @@ func (r *rig) obey(nodes []string) (bool, string) {
 	}
 	var wake time.Duration
 	for _, node := range slices.Sorted(maps.Keys(r.tree.hosts.onNode)) {
-		if r.lost[node] {
+		if r.lost[node] || r.unheard[node] {
 			continue
 		}
 		for _, o := range r.tree.Orders(node) {

@@ -55,6 +55,8 @@ type rig struct {
 	level int
 	// isLost is the argument of SetLostCheck.
 	isLost func(use string) bool
+	// unheard is the argument of SetUnheard. Nobody obeys on these nodes.
+	unheard map[string]bool
 	// digest is that after the last input.
 	digest Digest
 }
@@ -168,6 +170,7 @@ func (r *rig) refresh() {
 	}
 	r.twin = restore(r, data)
 	r.twin.SetLevel(r.level)
+	r.twin.SetUnheard(r.unheard)
 	if again := encode(r, r.twin); again != data {
 		r.Fatalf("a restored tree differs (P8):\n%s\n%s", data, again)
 	}

@@ -19,7 +19,7 @@ import (
 
 // TestScripts runs the specification in testdata at each level of the cluster's rules: people
 // read the same at all levels. What only one level does has level=N behind the first directive of
-// its block. A file with level1 or level2 in its name begins at that level, and levels 4 to 6 run only their own
+// its block. A file with level1 or level2 in its name begins at that level, and higher levels run only their own
 // files. A block has one directive or more, and below it what
 // the tree decided. -rewrite writes the results again.
 //
@@ -37,6 +37,7 @@ import (
 //	evict NODE lives=(..) [cause= to=]   retry PATH   the leader: they may leave; a child that it uses is up
 //	lose NODE [leased fenced restarted apart keep=(PATH,..) tied=(PATH,..)]
 //	kept NODE [continue=(..) end=(..)]   the node is back, or the wait for it is over
+//	unheard NODE..                exactly these nodes are suspect or lost; the leader starts the stand-ins that are wanted
 //	back NODE                     it is no longer lost
 //	alone PATH TIMES [ages=(..) late]   its disconnected node restarted it; late: an earlier life
 //	returned NODE [unreported]
@@ -80,7 +81,7 @@ func TestScripts(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
-	for _, level := range []int{0, 1, 2, 4, 5, 6} {
+	for _, level := range []int{0, 1, 2, 4, 5, 6, 9} {
 		for _, file := range files {
 			if first := firstLevelOf(file); level < first || level > max(first, 2) || level == 2 && slices.Contains(changedAtLevel2, filepath.Base(file)) {
 				continue
@@ -184,6 +185,8 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		s.must(s.start(s.tree.Name(), a))
 		s.command(d, "settle", args)
 		return ""
+	case "unheard":
+		return s.setUnheard(a)
 	case "lost-uses":
 		s.isLost = a.has
 		return ""

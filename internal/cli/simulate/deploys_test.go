@@ -170,7 +170,7 @@ type history struct {
 
 // playHistory takes the steps, and then corrects the project. It ends early if a rule is broken.
 func (s *deploySearch) playHistory(steps []string) *history {
-	h := &history{world: newWorld(Config{Nodes: 3, Typical: true, Profile: "lan"}), deploySearch: s}
+	h := &history{world: newWorld(Config{Nodes: 3, Typical: true}), deploySearch: s}
 	h.migrated, h.succeeded = make(map[int]bool), make(map[string]bool)
 	h.checkout.layout = layout{uploads: "none", replicas: "none", order: "none", url: "shop", name: "migrate"}
 	h.machine, h.runProgram = fsm.NewAt(s.level), h.runService

@@ -86,7 +86,7 @@ type saas struct {
 
 func playNames(t *testing.T, judged map[string]int, steps []string) *saas {
 	s := &saas{
-		world: newWorld(Config{Nodes: 3, Typical: true, Profile: "lan"}), t: t, judged: judged, version: "ok-0", max: "1000",
+		world: newWorld(Config{Nodes: 3, Typical: true}), t: t, judged: judged, version: "ok-0", max: "1000",
 		names: make(map[string]bool), brokenNames: make(map[string]bool), versions: make(map[*process]string),
 	}
 	s.runProgram, s.times.Tick = s.runTenant, time.Second

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -195,6 +196,11 @@ func (s *scene) runProgram(h *host, proc *process, o tree.Order) {
 	if len(o.Program.WatchFiles) > 0 {
 		p.file = s.file
 	}
+	s.machine.View(func(v fsm.View) {
+		if status, _ := v.Tree("shop").Child(p.path); status.StandIn {
+			s.standIns++
+		}
+	})
 	s.checkVolumes(p, o)
 	s.programs = append(s.programs, p)
 	s.checkSpread(p)

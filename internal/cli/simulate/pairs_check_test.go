@@ -19,8 +19,8 @@ import (
 const (
 	noLimit = math.MaxInt32
 	// reportTime is how long a failure may take to reach the leader, and the leader's order to reach a node.
-	// detectionTime takes its place after a fault of a machine, which may also cause an election.
-	reportTime, detectionTime = 1500 * time.Millisecond, 15 * time.Second
+	// suspicionTime takes its place if the machine has failed.
+	reportTime, suspicionTime = 1500 * time.Millisecond, 3 * time.Second
 )
 
 // The stated times of P25: how long something may be wrong without any problem about it, and without a warning.
@@ -55,9 +55,9 @@ func (s *scene) collectStopped() (stopped []*program) {
 			}
 		case p.served && ordered:
 			stopped = append(stopped, p)
-			delete(s.failedAt, p.path)
+			delete(s.failures, p.path)
 		case p.served && !serves:
-			s.failedAt[p.path] = s.now
+			s.failures[p.path] = failure{at: s.now, withMachine: !s.reachesMajority(p.host)}
 		}
 		if p.child == dbPath && serves != p.served {
 			s.dbLostWithNode = !serves && !s.reachesMajority(p.host)
@@ -102,22 +102,37 @@ const maxWebInstances = 10
 // failingAfter is how long an instance must have been out of service before a rollback, so that the rollback does not wait for it.
 const failingAfter = 10 * time.Second
 
+// failure says when an instance stopped serving without an order.
+type failure struct {
+	at          time.Duration
+	withMachine bool
+}
+
+// knownAt returns when the leader must know of a failure. Nobody can know while there is no leader.
+func (s *scene) knownAt(f failure) time.Duration {
+	since := f.at
+	if s.lead != nil {
+		since = max(since, s.lead.began)
+	}
+	if f.withMachine {
+		return since + suspicionTime
+	}
+	return since + reportTime
+}
+
 // countAvailable returns how many instances of a child serve, or have failed too recently for the leader to know. In an
 // operator's rollback, it also counts those that were failing before.
 func (s *scene) countAvailable(child string) int {
-	available, unnoticed := make(map[string]bool), reportTime
-	if s.now-s.machineFaultAt < detectionTime {
-		unnoticed = 2 * detectionTime
-	}
+	available := make(map[string]bool)
 	for _, p := range s.programs {
 		if p.child == child && p.served {
 			available[p.path] = true
 		}
 	}
 	_, isRollingOut := s.activeRollout()
-	for path, at := range s.failedAt { // order-free: a set is filled
-		wasFailing := isRollingOut && s.rollbackBeganAt-at >= failingAfter
-		if strings.HasPrefix(path, child+"/") && (s.now-at < unnoticed || wasFailing) {
+	for path, f := range s.failures { // order-free: a set is filled
+		wasFailing := isRollingOut && s.rollbackBeganAt-f.at >= failingAfter
+		if strings.HasPrefix(path, child+"/") && (s.now < s.knownAt(f) || wasFailing) {
 			available[path] = true
 		}
 	}

@@ -50,7 +50,8 @@ var disturbances = []disturbance{
 	{name: "hanging-job", begin: func(s *scene) { s.cfg.JobTime = MaxFor }},
 	{name: "lost-node", begin: func(s *scene) { s.loseMachine(s.drawHost()) }},
 	{name: "lost-leader", begin: (*scene).loseLeader},
-	{name: "partition", begin: (*scene).cutOffMachine},
+	{name: "partition", begin: func(s *scene) { s.cutOffMachine(calmTime) }},
+	{name: "hiccup", begin: func(s *scene) { s.cutOffMachine(15 * time.Second) }}, // the node is suspect, but never lost
 }
 
 func (s *scene) drawFlaw() flaw {
@@ -215,7 +216,6 @@ func (s *scene) beginCrashLoop() {
 
 func (s *scene) loseMachine(h *host) {
 	s.notef("%s loses its power", h.id)
-	s.machineFaultAt = s.now
 	s.powerOff(-1, h, s.between(2*time.Second, calmTime))
 }
 
@@ -225,11 +225,10 @@ func (s *scene) loseLeader() {
 	}
 }
 
-func (s *scene) cutOffMachine() {
+func (s *scene) cutOffMachine(atMost time.Duration) {
 	h := s.drawHost()
 	s.notef("%s is cut off", h.id)
-	s.machineFaultAt = s.now
-	s.partitionNetwork(-1, spec.Fault{Partition: []string{h.id}, For: s.between(2*time.Second, calmTime)})
+	s.partitionNetwork(-1, spec.Fault{Partition: []string{h.id}, For: s.between(2*time.Second, atMost)})
 }
 
 // repair ends the faults, and makes the corrections that only an operator can make.

@@ -31,7 +31,7 @@ func (s *scene) noteDueRetries() {
 }
 
 // checkDueRetries checks that those mailers get a process in time (P5). The time starts again while the database is down, or
-// the cluster may not yet have noticed the fault of a machine.
+// nobody can start the mailer because its node is unreachable.
 func (s *scene) checkDueRetries() {
 	if len(s.retryDueSince) == 0 {
 		return
@@ -39,10 +39,18 @@ func (s *scene) checkDueRetries() {
 	hasDB := slices.ContainsFunc(s.programs, func(p *program) bool { return p.child == dbPath && p.served })
 	for _, path := range slices.Sorted(maps.Keys(s.retryDueSince)) {
 		switch waited := s.now - s.retryDueSince[path]; {
-		case !hasDB || s.lead == nil || s.now-s.machineFaultAt < detectionTime:
+		case !hasDB || s.lead == nil || s.isOnUnreachableNode(path):
 			s.retryDueSince[path] = s.now
 		case waited > retriedWithin:
 			s.failf("P5: %s still waits for its retry, %v after %s has passed its health check", path, waited, dbPath)
 		}
 	}
+}
+
+func (s *scene) isOnUnreachableNode(path string) (is bool) {
+	s.machine.View(func(v fsm.View) {
+		id := v.Where()[path]
+		is = id != "" && !s.reachesMajority(s.hostByName(id))
+	})
+	return is
 }

@@ -44,7 +44,7 @@ func TestPairs(t *testing.T) {
 		})
 	}
 	t.Logf("%+v", total)
-	if total.scenes >= round && (min(total.plannedStops, total.limitedStarts, total.startsAfterMove, total.skippedMigrations, total.earlyRetries) == 0 || len(total.listed) < 3) {
+	if total.scenes >= round && (min(total.plannedStops, total.limitedStarts, total.startsAfterMove, total.skippedMigrations, total.standIns, total.earlyRetries) == 0 || len(total.listed) < 3) {
 		t.Errorf("a checker had nothing to check: %+v", total)
 	}
 }
@@ -70,9 +70,9 @@ func countScenes(t *testing.T, round int) int {
 
 // coverage counts what the checkers have seen.
 type coverage struct {
-	scenes, plannedStops, limitedStarts, startsAfterMove, skippedMigrations int
-	earlyRetries                                                            int            // of children that name their dependency in starts_after
-	listed                                                                  map[string]int // how often each kind of defect was found in the list
+	scenes, plannedStops, limitedStarts, startsAfterMove, skippedMigrations, standIns int
+	earlyRetries                                                                      int            // of children that name their dependency in starts_after
+	listed                                                                            map[string]int // how often each kind of defect was found in the list
 }
 
 // scene is a simulated cluster with the application, its operator and the checkers.
@@ -92,21 +92,21 @@ type scene struct {
 	commands     []*operatorCommand
 
 	// The programs and their faults.
-	programs                     []*program
-	schema                       int // the version of the newest migration that has run
-	crashLooping                 string
-	crashTimes                   map[string][]time.Duration
-	dbSeenAt                     map[*host]time.Duration
-	dbLostWithNode               bool
-	machineFaultAt, portClosedAt time.Duration
-	fileWrittenAt                time.Duration
-	rollbackBeganAt              time.Duration
+	programs        []*program
+	schema          int // the version of the newest migration that has run
+	crashLooping    string
+	crashTimes      map[string][]time.Duration
+	dbSeenAt        map[*host]time.Duration
+	dbLostWithNode  bool
+	portClosedAt    time.Duration
+	fileWrittenAt   time.Duration
+	rollbackBeganAt time.Duration
 	// mayGiveUp is set once a child has exceeded its restart limit in edition 1. P24 is not checked after that.
 	mayGiveUp bool
 
 	// What the checkers remember.
-	failedAt            map[string]time.Duration // when an instance last stopped serving without an order
-	stoppedWhileServing map[string]bool          // instances that were stopped, and have not started again
+	failures            map[string]failure // the last one of each instance
+	stoppedWhileServing map[string]bool    // instances that were stopped, and have not started again
 	jobSucceededAt      time.Duration
 	retryDueSince       map[string]time.Duration // instances that must start, since their dependency is up again
 	unlistedSince       map[defect]time.Duration
@@ -116,14 +116,13 @@ func newScene(t *testing.T, r *rand.Rand, edition int, total *coverage) *scene {
 	s := &scene{
 		coverage: total, t: t, rand: r, app: drawApplication(r, edition), release: release{db: "v0", migration: "v0", web: "v0", mailer: "v0"},
 		changes: make(map[string]*change), drained: make(map[*host]bool), crashTimes: make(map[string][]time.Duration),
-		dbSeenAt: make(map[*host]time.Duration), failedAt: make(map[string]time.Duration), stoppedWhileServing: make(map[string]bool),
-		machineFaultAt: -time.Hour, retryDueSince: make(map[string]time.Duration),
+		dbSeenAt: make(map[*host]time.Duration), failures: make(map[string]failure), stoppedWhileServing: make(map[string]bool),
+		retryDueSince: make(map[string]time.Duration),
 	}
 	s.newChange("v", "")
 	s.size, s.secret, s.file = s.app.replicas, s.newChange("secret", ""), s.newChange("file", "")
 	s.world = newWorld(Config{
 		Trees: []tree.Spec{parse(t, s.app.file(s.release))}, Nodes: oneOf(r, 3, 3, 4, 5), Typical: oneOf(r, false, true), JobTime: jobTime,
-		Profile: "lan", // see detectionTime
 	})
 	s.world.runProgram = s.runProgram
 	s.times.Tick = 500 * time.Millisecond // most ticks find nothing to do

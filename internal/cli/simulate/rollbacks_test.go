@@ -148,7 +148,7 @@ type shopProcess struct {
 }
 
 func playShop(t *testing.T, level int, steps []string, judged map[deployRule]int) *shop {
-	s := &shop{world: newWorld(Config{Nodes: 3, Typical: true, Profile: "lan"}), t: t, faults: make(map[string]string), judged: judged}
+	s := &shop{world: newWorld(Config{Nodes: 3, Typical: true}), t: t, faults: make(map[string]string), judged: judged}
 	s.machine, s.runProgram, s.times.Tick = fsm.NewAt(level), s.runShopProgram, time.Second
 	s.isCompose = slices.Contains(steps, "compose")
 	if os.Getenv("SELFWARE_STEPS") == "" {
