@@ -17,7 +17,8 @@ const (
 	WAN  Profile = "wan"  // several sites, round trips up to about 400 ms
 	// Cloud is for rented machines. It is like LAN, but exclusive children survive pauses of 15 s, and fail over 20 s later.
 	Cloud Profile = "cloud"
-	// Patient is like Cloud, but all children survive such pauses. Those without a lease leave a dead machine 15 s later.
+	// Patient is like Cloud, but all children survive such pauses. Those without a lease leave a dead machine 15 s later,
+	// unless they get a stand-in.
 	Patient Profile = "patient"
 )
 

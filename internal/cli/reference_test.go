@@ -258,7 +258,9 @@ func addProfiles(p *reference.Page) {
 		what string
 		time func(decide.Times) time.Duration
 	}{
+		{"An unreachable node is [suspect](supervision.md#suspect-nodes)", func(t decide.Times) time.Duration { return t.Suspect }},
 		{"An unreachable node counts as lost, and its children start on other nodes", func(t decide.Times) time.Duration { return t.Silence }},
+		{"The same, if [many nodes are unreachable](supervision.md#many-unreachable-nodes)", func(t decide.Times) time.Duration { return t.Unreachable }},
 		{"A node without a leader begins to restart crashed children on its own", func(t decide.Times) time.Duration { return t.Alone }},
 		{"A disconnected node stops its exclusive children", func(t decide.Times) time.Duration { return t.Soft }},
 		{"The exclusive children of a disconnected node start on other nodes", decide.Times.W},
@@ -266,7 +268,11 @@ func addProfiles(p *reference.Page) {
 	} {
 		row := []string{r.what}
 		for _, name := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.Cloud, gossip.Patient, gossip.WAN} {
-			row = append(row, r.time(decide.TimesOf(name)).Round(100*time.Millisecond).String())
+			cell := "never"
+			if d := r.time(decide.TimesOf(name)); d > 0 {
+				cell = d.Round(100 * time.Millisecond).String()
+			}
+			row = append(row, cell)
 		}
 		rows = append(rows, row)
 	}

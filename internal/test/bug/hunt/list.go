@@ -205,6 +205,7 @@ var bugs = []bug{
 	bug{name: "lost-node-forgets-volumes", promise: "P23", what: "the child of a lost node starts on another node, with a new volume"}.inVolumeRun("with an empty volume"),
 
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "internal/cli/simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
+	{name: "admission-trusts-suspect-node", promise: "P24", what: "an instance on a suspect node counts as serving", pkg: "internal/cli/simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "rollback-waits-for-failing", promise: "P36", what: "a rollback waits for an instance that was failing before", pkg: "internal/cli/simulate", test: "TestRollbacks", says: "every update ends", budget: time.Minute},
 	{name: "failing-worker-undoes-update", promise: "P36", what: "a worker that was failing before fails a deploy", pkg: "internal/cli/simulate", test: "TestRollbacks", says: "undoes no update", budget: time.Minute},
 	{name: "untried-revision-passes", promise: "P36", what: "a revision is good although its only node is down", pkg: "internal/cli/simulate", test: "TestRollbacks", says: "works after it", budget: time.Minute},
