@@ -58,7 +58,7 @@ func (up *updates) awaitsAnswers(n *node, p tree.UpdatePolicy) bool {
 
 // hasPassedTrial reports whether n, which is being updated, has served for MinReady and has answered if it must.
 func (up *updates) hasPassedTrial(n *node, p tree.UpdatePolicy) bool {
-	return up.startOrder.hasRunMinReady(n, p) && !up.awaitsAnswers(n, p)
+	return up.startOrder.hasRunMinReady(n, p) && !up.isUnheard(n) && !up.awaitsAnswers(n, p)
 }
 
 func (n *node) answerDeadline(p tree.UpdatePolicy) time.Duration {

@@ -101,9 +101,9 @@ func (ur *updater) isRerun(n *node) bool {
 	return n.life.hasFinished()
 }
 
-// hasRunMinReady reports whether n is known to have been up and ready for at least MinReady.
+// hasRunMinReady reports whether n has been up and ready for at least MinReady.
 func (so *startOrder) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
-	return so.servesOnTrial(n) && !so.isUnheard(n) && so.at.Time >= n.minReadyAt(p)
+	return so.servesOnTrial(n) && so.at.Time >= n.minReadyAt(p)
 }
 
 // nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It

@@ -88,6 +88,13 @@ func TestRollbacksThatLevel7Breaks(t *testing.T) {
 	}
 }
 
+func TestFirstDeployIsFinishedAlthoughItsNodeHasBecomeSuspect(t *testing.T) {
+	steps := strings.Fields("compose outage deploy=indexer:crashes")
+	if s := playShop(t, fsm.MaxLevel, steps, make(map[deployRule]int)); s.broken != "" {
+		t.Errorf("the update breaks the rule %q", s.broken)
+	}
+}
+
 // drawShopSteps returns the history of a seed. Each step is valid at any time.
 func drawShopSteps(seed uint64) (steps []string) {
 	r := rand.New(rand.NewPCG(seed, 0))
