@@ -55,7 +55,8 @@ func newSite(t *testing.T) *site { return newSiteWith(t, "", siteOptions{}) }
 func newSiteWith(t *testing.T, logs string, options siteOptions) *site {
 	s := &site{Cluster: lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs}), siteOptions: options}
 	s.stores = s.sh("d=$(mktemp -d /var/tmp/selfware-stores-XXXXXX); chmod 755 $d; echo $d")
-	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
+	// Without a MAC address of its own, the bridge borrows one from a machine, and changes it when that machine goes.
+	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; ip link add lan address 02:00:00:00:00:fe up type bridge; ip address add " + visitor + "/24 dev lan")
 	t.Cleanup(s.end)
 	s.sh(fmt.Sprintf("mkdir %s; cp -r examples %[1]s; ln -s %q %[1]s/bin", sources, filepath.Dir(s.Bin)))
 	for i, n := range s.Nodes {
