@@ -5,19 +5,21 @@
 #
 # This example has run only against a mock of the provider's API. See docs/guides/https.md.
 name: address
+# An instance is ready only if one of the two has the address, so they are updated together.
+update: {parallel: 2}
 children:
   - id: claim
     env: {ADDRESS: 203.0.113.10}
     secrets: {token: address/token}
     files: ./claim.py
-    run: ./claim.py digitalocean /run/floating-ip-$(ADDRESS)
+    run: ./claim.py digitalocean 7390
     user: root
     capabilities: []
-    exclusive: true
+    # The instances watch each other at the ports 7390 and 7391. If you change `at`, change `run` too.
+    replicas: 2
+    ports: {state: {at: 7390, each: true}}
     move_on: [75]
-    on_exhausted: {retry_after: 10s}
-    # The script writes "ok" or its current problem to this file, and to its log.
-    before_start: rm -f /run/floating-ip-$(ADDRESS)
+    # The log says why an instance is not ready.
     readiness:
-      exec: grep -qx ok /run/floating-ip-$(ADDRESS)
+      http: http://127.0.0.1:$(PORT)/
       interval: 2s

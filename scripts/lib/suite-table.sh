@@ -69,8 +69,8 @@ suite test-systemd 5 "$tools" "$processes internal/node cmd internal/cli deploy 
 when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug" \
 	go_run ./internal/test/bug/hunt -machines
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
-suite test-ports 13 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
-	"$cluster $images internal/relay examples internal/test/daemontest"
+suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
+	"$cluster $images internal/relay examples internal/test/cloudtest internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
 	"$images fsm internal/decide internal/model internal/process internal/test/daemontest internal/test/restserver"
 suite test-network 8 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \

@@ -3,14 +3,12 @@ package cloudtest
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -23,6 +21,7 @@ const (
 	python      = "/usr/bin/python3"
 	otherServer = 1
 	ownServer   = 2
+	peerServer  = 3 // the machine of the other instance
 	exitMove    = 75
 )
 
@@ -33,13 +32,14 @@ echo '[{"ifname": "eth0", "addr_info": [{"local": "127.0.0.2", "scope": "global"
 	{"ifname": "eth1", "addr_info": [{"local": "127.0.0.1", "scope": "global"}]}]'
 `
 
-// claim is one run of the script, with its provider and its node.
+// claim is one run of the script, with its provider and its cluster.
 type claim struct {
 	Mock
+	cluster
 	t                             *testing.T
 	provider, address, token, dir string
-	requestTimeout                string
-	nodeIsDown                    atomic.Bool
+	instance                      int
+	constants                     []string // they override those of start
 	cmd                           *exec.Cmd
 }
 
@@ -47,10 +47,11 @@ func forEachProvider(t *testing.T, test func(*testing.T, *claim)) {
 	need.Program(t, python)
 	for _, provider := range []string{"hetzner", "digitalocean"} {
 		t.Run(provider, func(t *testing.T) {
-			c := &claim{t: t, provider: provider, address: Address, token: Token + "\n", dir: t.TempDir(), requestTimeout: "10"}
-			c.account = Account{Servers: []string{"127.0.0.3", "127.0.0.2"}, Holder: otherServer}
+			c := &claim{t: t, provider: provider, address: Address, token: Token + "\n", dir: t.TempDir(), instance: 1}
+			c.account = Account{Servers: []string{"127.0.0.3", "127.0.0.2", "127.0.0.4"}, Holder: otherServer}
+			c.peer.Store(&standby)
 			test(t, c)
-			if strings.Contains(c.read("log")+c.read("status")+c.read("ip-calls"), Token) || strings.Contains(c.read("log"), "Traceback") {
+			if strings.Contains(c.read("log")+c.read("ip-calls"), Token) || strings.Contains(c.read("log"), "Traceback") {
 				t.Errorf("the script has crashed or shown the token:\n%s", c.read("log"))
 			}
 		})
@@ -60,22 +61,27 @@ func forEachProvider(t *testing.T, test func(*testing.T, *claim)) {
 func (c *claim) start() {
 	api := httptest.NewServer(c)
 	c.t.Cleanup(api.Close)
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if c.nodeIsDown.Load() || r.URL.Path != "/v1/urls/health" || r.Header.Get("Authorization") != "" {
-			w.WriteHeader(http.StatusServiceUnavailable)
-		}
-	}))
-	c.t.Cleanup(node.Close)
-	CopyScript(c.t, "../../../examples/address/claim.py", filepath.Join(c.dir, "claim.py"), api.URL, "NODE_INTERVAL = 0.01", "ADDRESS_INTERVAL = 0.02",
-		"MAX_RETRY_AFTER = 0.2", "REQUEST_TIMEOUT = "+c.requestTimeout, fmt.Sprint("NODE_API_PORT = ", node.Listener.Addr().(*net.TCPAddr).Port))
+	nodePort, peerPort := c.startServers(c.t)
+	constants := []string{
+		"NODE_INTERVAL = 0.01", "FIRST_RETRY_DELAY = 0.01", "ADDRESS_INTERVAL = 0.02", "MAX_RETRY_AFTER = 0.2", "PEER_TIMEOUT = 10",
+		"FAILOVER_AFTER = 0", fmt.Sprint("NODE_API_PORT = ", nodePort),
+	}
+	CopyScript(c.t, "../../../examples/address/claim.py", filepath.Join(c.dir, "claim.py"), api.URL, append(constants, c.constants...)...)
 	for name, text := range map[string]string{"ip": fakeIP, "token": c.token} {
 		if err := os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o700); err != nil {
 			c.t.Fatal(err)
 		}
 	}
 	ctx, cancel := context.WithTimeout(c.t.Context(), 2*time.Minute)
-	c.cmd = exec.CommandContext(ctx, "sh", "-c", `exec "$@" > log 2>&1`, "sh", python, "claim.py", c.provider, "status")
-	c.cmd.Dir, c.cmd.Env = c.dir, []string{"PATH=" + c.dir, "CREDENTIALS_DIRECTORY=" + c.dir, "ADDRESS=" + c.address}
+	firstPort := peerPort
+	if c.instance == 1 {
+		firstPort--
+	}
+	c.cmd = exec.CommandContext(ctx, "sh", "-c", `exec "$@" > log 2>&1`, "sh", python, "claim.py", c.provider, fmt.Sprint(firstPort))
+	c.cmd.Dir, c.cmd.Env = c.dir, []string{
+		"PATH=" + c.dir, "CREDENTIALS_DIRECTORY=" + c.dir, "ADDRESS=" + c.address,
+		"PORT=0", "SELFWARE_NODE=own", fmt.Sprint("SELFWARE_INSTANCE=", c.instance),
+	}
 	c.t.Cleanup(func() { cancel(); _ = c.cmd.Wait() })
 	if err := c.cmd.Start(); err != nil {
 		c.t.Fatal(err)
@@ -87,10 +93,16 @@ func (c *claim) read(file string) string {
 	return string(text)
 }
 
+// status returns the last line of the log, without the address.
+func (c *claim) status() string {
+	lines := strings.Split(strings.TrimSpace(c.read("log")), "\n")
+	return strings.TrimPrefix(lines[len(lines)-1], c.address+": ")
+}
+
 func (c *claim) waitForStatus(prefix string, holder int) {
 	c.t.Helper()
 	poll.Wait(c.t, "the status "+prefix, func() string {
-		if got := c.Account().Holder; got != holder || !strings.HasPrefix(c.read("status"), prefix) {
+		if got := c.Account().Holder; got != holder || !strings.HasPrefix(c.status(), prefix) {
 			return fmt.Sprintf("server %d has the address, and the log is:\n%s", got, c.read("log"))
 		}
 		return ""
@@ -175,8 +187,8 @@ func TestUnknownAddressIsNotAddedToTheMachine(t *testing.T) {
 		c.address = "203.0.113.11"
 		c.start()
 		c.waitForStatus("the ", otherServer)
-		if !strings.Contains(c.read("status"), c.address) || strings.Contains(c.read("ip-calls"), c.address) {
-			t.Errorf("status: %scalls of ip:\n%s", c.read("status"), c.read("ip-calls"))
+		if !strings.Contains(c.status(), c.address) || strings.Contains(c.read("ip-calls"), c.address) {
+			t.Errorf("status: %s\ncalls of ip:\n%s", c.status(), c.read("ip-calls"))
 		}
 	})
 }
@@ -188,7 +200,9 @@ func TestScriptExitsWithoutTakingTheAddress(t *testing.T) {
 	}{
 		"this node serves no sites":    {exitMove, func(c *claim) { c.nodeIsDown.Store(true) }},
 		"no server that the token":     {exitMove, func(c *claim) { c.account.Servers = c.account.Servers[:1] }},
-		"the provider does not answer": {exitMove, func(c *claim) { c.account.Hangs, c.requestTimeout = true, "0.15" }},
+		"the provider does not answer": {exitMove, func(c *claim) { c.account.Hangs, c.constants = true, []string{"REQUEST_TIMEOUT = 0.15"} }},
+		"keep the child off worker":    {exitMove, func(c *claim) { c.nodesStatus.Store(http.StatusUnauthorized) }},
+		"needs `replicas: 2`":          {1, func(c *claim) { c.instance = 3 }},
 		"cannot use ADDRESS":           {1, func(c *claim) { c.address += "/32" }},
 		"cannot use the secret":        {1, func(c *claim) { c.token += "second line" }},
 	} {
@@ -212,7 +226,7 @@ def set_timer_late(*arguments):
     set_timer(*arguments)
 signal.setitimer = set_timer_late
 try:
-    claim.send_request(sys.argv[1], {})
+    claim.send_request(sys.argv[1], 10)
 except claim.NoAnswer:
     print("no answer; the timer is", signal.getitimer(signal.ITIMER_REAL)[0])
 `

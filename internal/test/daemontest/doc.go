@@ -15,7 +15,8 @@
 // node, its agent or its store. The kills must hit every phase of a move. No acknowledged write may be lost, and the
 // balances and page checksums must be right. ONLY=UnderKills runs only this test, and SELFWARE_SEED chooses the kills.
 // It restores the backups of examples/postgres and examples/backup after the loss of a node and of the whole cluster,
-// and interrupts a migration with a failure, a crash and a power cut.
+// and interrupts a migration with a failure, a crash and a power cut. ONLY=FloatingAddress runs examples/address against
+// mocks of the providers, and counts the assignments after power cuts, pauses and partitions. It needs SELFWARE_TEST_ALL=1.
 //
 // # TestBackups
 //
