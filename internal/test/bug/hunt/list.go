@@ -184,6 +184,7 @@ var bugs = []bug{
 	{name: "suspicion-moves-traffic", promise: "P18", what: "a relay avoids a suspect node that answers its pings", pkg: "internal/relay", test: "TestWrongSuspicionMovesNoTraffic", says: "P18: "},
 	{name: "pause-resets-connections", promise: "P18", what: "a relay resets its connections to a node that has only paused", pkg: "internal/relay", test: "TestPauseBreaksNoConnection", says: "P18: "},
 	{name: "clients-wait-for-unreachable", promise: "P18", what: "a client keeps waiting for a gate after the ping has failed", pkg: "internal/relay", test: "TestNewClientsAvoidUnreachableNode", says: "P18: "},
+	{name: "connecting-client-stays", promise: "P18", what: "a container keeps connecting to an instance on an unreachable node", pkg: "internal/test/nettest", test: "TestContainersAvoidUnreachableNode", says: "P18: ", env: []string{"SELFWARE_LAB=1"}, budget: 6 * time.Minute},
 	{name: "older-run-heard", promise: "P19", what: "an older run answers after a newer run has answered", pkg: "internal/relay", test: "TestOlderRunIsNotHeard", scene: "TestPortsUnderOneFault/relay-cut-out"},
 	{name: "gate-without-clock", promise: "P19", what: "a frozen machine resumes, and passes data after its lease", pkg: "internal/relay", test: "TestNoByteAfterTheLease", scene: "TestPortsUnderOneFault/freeze"},
 	{name: "foreign-host-served", promise: "P17", what: "a page of another site may use the API", pkg: "internal/server/api", test: "TestHostsAndOrigins"},
