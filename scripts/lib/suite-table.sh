@@ -39,7 +39,7 @@ mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume interna
 suite long-tests 15 "$tools" . test_product
 suite simulation 12 '' "$cluster internal/relay internal/storage internal/leader internal/test/simtest" scripts/test-simulation.sh
 suite real-nodes/e2e 15 "$tools" "$code" go_test -parallel 6 ./internal/test/e2e
-suite real-nodes/jepsen 8 "$tools" "$cluster $processes $commands $images internal/relay jepsen-lite" go_test ./jepsen-lite
+suite real-nodes/jepsen 12 "$tools" "$cluster $processes $commands $images internal/relay jepsen-lite" go_test ./jepsen-lite
 when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code" scripts/test-fresh.sh
 suite scripts 1 git 'Makefile scripts internal/test/scripttest' go_test ./internal/test/scripttest
 when='has_turn 2' suite tools 3 "$tools $orders" . test_tools

@@ -22,7 +22,7 @@
 //     PostgreSQL servers if they are installed.
 //   - For the rows about logs and exec: a child that prints lines, and the same program in Docker if it is installed.
 //   - For the rows about images: the container runtime alone, and `docker run` if Docker is installed.
-//     Each of these rows runs in a process with its own network namespace.
+//     Each of these rows runs in a process with its own network namespace. So does row c2, which drops packets.
 //
 // The real nodes and the bare supervisor run the same child: a program of about 350 bytes that first
 // reads CLOCK_MONOTONIC and sends it to the benchmark as a datagram. So a figure covers supervision and

@@ -82,7 +82,7 @@ func TestChoose(t *testing.T) {
 		names []string
 		want  string
 	}{
-		{nil, "aa2bcdd2egfhijkll2l3l4mnn2opqq2rstuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"all"}, "aa2bcdd2egfhijkll2l3l4mnn2opqq2rstuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
+		{nil, "aa2bcc2dd2egfhijkll2l3l4mnn2opqq2rstuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"all"}, "aa2bcc2dd2egfhijkll2l3l4mnn2opqq2rstuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
 	} {
 		chosen, err := selectRows(c.names)
 		got := ""

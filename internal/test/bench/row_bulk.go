@@ -141,3 +141,12 @@ func childrenByParent() map[int][]int {
 	}
 	return children
 }
+
+// listFamily returns a pid, followed by the pids of its descendants. children is the result of childrenByParent.
+func listFamily(pid int, children map[int][]int) []int {
+	family := []int{pid}
+	for i := 0; i < len(family); i++ {
+		family = append(family, children[family[i]]...)
+	}
+	return family
+}

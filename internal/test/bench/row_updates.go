@@ -138,11 +138,7 @@ func (l *lab) measureDeploys(ctx context.Context, c *realCluster, b *build, coun
 func (c *realCluster) processorTimeOfNodes() (times []time.Duration) {
 	children := childrenByParent()
 	for _, m := range c.nodes {
-		family := []int{m.proc.pid()}
-		for i := 0; i < len(family); i++ {
-			family = append(family, children[family[i]]...)
-		}
-		times = append(times, route{pids: family}.processorTime())
+		times = append(times, route{pids: listFamily(m.proc.pid(), children)}.processorTime())
 	}
 	return times
 }

@@ -20,6 +20,7 @@ var rows = []row{
 	{"a2", "time to restart a child with ulimits or a sandbox key, compared with a plain child", (*lab).rowLimitedRestart},
 	{"b", "failover after a node's processes are killed", (*lab).rowNodeKilled},
 	{"c", "failover after a node stops responding", (*lab).rowNodeFrozen},
+	firewallRow("c2", "what a power cut or a pause of a machine costs visitors, with the default profile", (*lab).rowSilence),
 	{"d", "time from apply until a child runs; starting 500 children at once", (*lab).rowApply},
 	{"d2", "time of stop --wait for 100 trees, compared with 10 trees", (*lab).rowStopTrees},
 	{"e", "time until the next write after the leader is killed", (*lab).rowWrite},
