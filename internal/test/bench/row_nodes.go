@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/decide"
 )
 
 // The size of row (r). All nodes but the voters are worker nodes.
@@ -147,8 +150,11 @@ func (c *manyNodesCluster) measureLeaderFailover(ctx context.Context) error {
 		return err
 	}
 	c.reportOne("r", fmt.Sprintf("%d nodes: kill -9 of the leader → its children run elsewhere", c.nodes), "ms", toMillis(took), goal{})
-	// Start new children on all nodes. Once they run, each node has either found the new leader or been
-	// declared lost.
+	// After this time, each node has either found the new leader or been declared lost, even under the brake.
+	if err := sleepOrCancel(ctx, decide.TimesOf(gossip.LAN).Unreachable); err != nil {
+		return err
+	}
+	// New children start after those that a loss has displaced.
 	if _, err := c.startTrees(ctx, voters[1], "after", 1, 2*c.nodes, ""); err != nil {
 		return err
 	}
