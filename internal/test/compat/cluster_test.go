@@ -39,8 +39,8 @@ type mixed struct {
 	level  int                  // at the start
 }
 
-// start starts three nodes of a version, with a tree and a client that writes.
-func start(t *testing.T, b build, children int) *mixed {
+// startEmpty starts three nodes of a version, without a tree or a client.
+func startEmpty(t *testing.T, b build, profile string) *mixed {
 	t.Helper()
 	logs := folder("logs", t.Name())
 	if err := os.RemoveAll(logs); err != nil {
@@ -49,10 +49,7 @@ func start(t *testing.T, b build, children int) *mixed {
 	if err := os.MkdirAll(logs, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	m := &mixed{
-		tree: tree{calm: children, dir: t.TempDir()},
-		runs: make(map[*lab.Node]string), agents: make(map[*lab.Node]int), marks: make(map[*lab.Node]int),
-	}
+	m := &mixed{runs: make(map[*lab.Node]string), agents: make(map[*lab.Node]int), marks: make(map[*lab.Node]int)}
 	m.Cluster = lab.StartCluster(t, lab.Config{Bin: b.bin, Nodes: 3, Profile: profile, Logs: logs})
 	for _, p := range m.Nodes {
 		m.runs[p], m.agents[p] = b.version, 1
@@ -62,6 +59,15 @@ func start(t *testing.T, b build, children int) *mixed {
 			t.Logf("at the end: %s", m.versions())
 		}
 	})
+	m.level = m.Status().Cluster.Level
+	return m
+}
+
+// start starts three nodes of a version, with a tree and a client that writes.
+func start(t *testing.T, b build, children int) *mixed {
+	t.Helper()
+	m := startEmpty(t, b, profile)
+	m.tree = tree{calm: children, dir: t.TempDir()}
 	m.Submit(m.tree.text(0))
 	m.Wait("first start", func(s apitype.Status) string {
 		m.calm = m.untouched()
@@ -70,7 +76,7 @@ func start(t *testing.T, b build, children int) *mixed {
 		}
 		return fmt.Sprintf("%d children have %d processes: some still take their locks", children, len(m.calm))
 	})
-	m.level = m.Settled().Cluster.Level
+	m.Settled()
 	m.client = client{tree: m.tree, mark: m.ExpandMark, nodes: m.Nodes}
 	m.client.start(t)
 	return m

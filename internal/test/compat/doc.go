@@ -6,7 +6,7 @@
 // upgrades nodes under a tree that is never at rest (tree_test.go) and a client that always writes (client_test.go). After
 // each step it checks that all replicas are equal, that no child was restarted and that no confirmed write is lost.
 // services_test.go adds ports, secrets, jobs and credentials to that, site_test.go a URL, and containers_test.go containers,
-// files and volumes.
+// files and volumes. power_cut_test.go cuts the power of a node while the versions are mixed.
 //
 // The tests whose names begin with TestStored open the files in testdata, which the releases have written. They build no release.
 //

@@ -123,7 +123,7 @@ func startServices(t *testing.T, b build) *services {
 		}
 		return ""
 	})
-	s.traffic = startTraffic(t, append(echoTargets(s.addresses), startSite(s.Cluster, self)...))
+	s.traffic = startTraffic(t, append(echoTargets(s.addresses), startSite(s.Cluster, self, "replicas: 2")...))
 	if s.servers = s.serverProcesses(); len(s.servers) != 7 {
 		t.Fatalf("want seven servers, have %q", s.servers)
 	}

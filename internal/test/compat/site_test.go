@@ -26,22 +26,19 @@ func init() {
 	os.Exit(1)
 }
 
-// siteTree is the format of a tree file. It takes the test binary, its first argument, and an IP address for the port.
+// siteTree is the format of a tree file. It takes the test binary, its first argument, an IP address for the port, and further
+// keys of the child.
 const siteTree = `name: site
 children:
-  - id: web
-    run: [%q, %s, "127.0.0.1:$(PORT)"]
-    env: MARK
-    ports: {http: {at: "%s:17405", url: https://shop.test}}
-    replicas: 2
+  - {id: web, run: [%q, %s, "127.0.0.1:$(PORT)"], env: MARK, ports: {http: {at: "%s:17405", url: "https://shop.test"}}, %s}
 `
 
 // startSite applies siteTree, and returns a target for each node. A request to it fails unless the node serves the URL
 // with the first certificate that the site has had.
-func startSite(c *lab.Cluster, testBinary string) (targets []target) {
+func startSite(c *lab.Cluster, testBinary, keys string) (targets []target) {
 	c.T.Helper()
 	c.CLI("urls", "set", "--acme", "private", "--ports", "17480,17443", "--data", c.Nodes[0].Dir)
-	c.Apply(fmt.Sprintf(siteTree, testBinary, webServerArg, c.Block.IP(100)))
+	c.Apply(fmt.Sprintf(siteTree, testBinary, webServerArg, c.Block.IP(100), keys))
 	const host, page = "shop.test", "https://shop.test/word"
 	first := waitForPage(c, c.Nodes[0].IP+":17443", host, page)
 	for _, p := range c.Nodes {
