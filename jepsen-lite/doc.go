@@ -31,8 +31,12 @@
 // which nodes were frozen or could reach no majority, and when.
 //
 // The workload "ports" has a register behind an exclusive child. Clients in each node's network reach it
-// through that node's relay. Only this workload supports the nemeses move-child and kill-relay, and the
+// through that node's relay. Only workloads with a port support the nemeses move-child and kill-relay, and the
 // target "server": freeze-node:server freezes the node of that child.
+//
+// The workload "stand-in" has a site with one instance behind that port. It is meant for --profile patient, the default of
+// nodes, which alone has suspicions. The machine of a killed node still refuses connections, even after power-cut, so a
+// machine that dies silently is partition-one:server+kill-node:server.
 //
 // The workload "volume" has children with shipped files that count in their volumes, while an operator moves them, drains
 // nodes and deploys new files. It supports every nemesis except recover and those for ports.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/jepsen-lite/check"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/jepsen-lite/witness"
@@ -81,6 +82,30 @@ func TestReturnsRun(t *testing.T) {
 	gate(t, buildNode(t), "exclusive", "stop-all,recover", "lan", "40s", 1, "--nodes", "3", "--repeat", "1")
 }
 
+// TestDefaultProfileRuns uses the profile patient. Its faults of 10 and 15 s must stop nothing, and those of 28 s outlast a lease.
+func TestDefaultProfileRuns(t *testing.T) {
+	need.TestAll(t)
+	bin := buildNode(t)
+	for _, r := range []struct {
+		name, workload, nemesis, nodes, hold string
+		standIns                             int64 // how many faults must have needed a stand-in
+	}{
+		{"pause", "stand-in", "freeze-node:server,pause-leader", "3", "15s", 1},
+		{"partition", "stand-in", "partition-one:server,partition-shatter", "3", "10s", 1},
+		{"death", "stand-in", "partition-one:server+kill-node:server,freeze-node:server", "3", "28s", 2},
+		{"ports", "ports", "freeze-node:server,partition-halves,kill-leader", "5", "28s", 0},
+	} {
+		t.Run(r.name, func(t *testing.T) {
+			t.Parallel()
+			got := gate(t, bin, r.workload, r.nemesis, "patient", "10s", 1, "--nodes", r.nodes, "--hold", r.hold, "--repeat", "1")
+			v := got.Checkers[slices.IndexFunc(got.Checkers, func(v check.Verdict) bool { return v.Checker == "stand-ins" })]
+			if got.Run.Backend == "netns" && (v.Get("suspicions") == 0 || v.Get("silences that needed a stand-in") < r.standIns) {
+				t.Errorf("want suspicions, and %d silences that needed a stand-in: %+v", r.standIns, v.Counts)
+			}
+		})
+	}
+}
+
 // buildNode builds selfware-node. It includes the seeded bugs if the hunt for them runs the test.
 func buildNode(t *testing.T) string {
 	bin := filepath.Join(t.TempDir(), "selfware-node")
@@ -110,7 +135,7 @@ func buildNode(t *testing.T) string {
 
 // gate does one run. Where the machine cannot have namespaces it runs on loopback,
 // with what faults there are, and says so loudly.
-func gate(t *testing.T, bin, work, nemeses, profile, length string, seed uint64, flags ...string) {
+func gate(t *testing.T, bin, work, nemeses, profile, length string, seed uint64, flags ...string) results {
 	dir, err := os.MkdirTemp("", "jepsen-lite-")
 	if err != nil {
 		t.Fatal(err)
@@ -134,6 +159,7 @@ func gate(t *testing.T, bin, work, nemeses, profile, length string, seed uint64,
 	if err := os.RemoveAll(dir); err != nil {
 		t.Error(err)
 	}
+	return r
 }
 
 // here fits a run to this machine.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -16,8 +17,8 @@ import (
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
-// waitForStableChildren waits until every child has had exactly one life for stableTime, and every removed name none.
-// If ctx ends first, it returns what is missing.
+// waitForStableChildren waits until every child has had exactly one life for stableTime, and every removed name and extra
+// instance none. If ctx ends first, it returns what is missing.
 func (t *tester) waitForStableChildren(ctx context.Context) (missing string) {
 	since, lives := time.Now(), -1
 	for {
@@ -75,6 +76,11 @@ func (t *tester) describeMissingChild() string {
 		}
 		if n := running[c.Path]; n != want {
 			return fmt.Sprintf("%s has %d lives", c.Path, n)
+		}
+		for other := range running { // order-free: any of them is enough
+			if c.MayHaveStandIn && other != c.Path && path.Dir(other) == path.Dir(c.Path) {
+				return "the extra instance " + other + " runs"
+			}
 		}
 	}
 	return ""

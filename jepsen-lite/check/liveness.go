@@ -15,21 +15,23 @@ type Bounds struct {
 	// gives up its leader and then its session (Unready). A node that is healthy again needs at most one
 	// election (Ready).
 	Unready, Ready time.Duration
+	// Braked replaces Other if many nodes fall silent together, because the leader then waits longer until it counts them as lost.
+	Braked time.Duration
 }
 
 // BoundsOf returns the bounds that a profile promises.
 func BoundsOf(profile string) Bounds {
 	switch profile {
 	case "fast":
-		return Bounds{3 * time.Second, 5 * time.Second, 10 * time.Second, 2 * time.Second, 2500 * time.Millisecond}
+		return Bounds{3 * time.Second, 5 * time.Second, 10 * time.Second, 2 * time.Second, 2500 * time.Millisecond, 15 * time.Second}
 	case "cloud":
-		return Bounds{28 * time.Second, 12 * time.Second, 40 * time.Second, 4 * time.Second, 5 * time.Second}
+		return Bounds{28 * time.Second, 12 * time.Second, 40 * time.Second, 4 * time.Second, 5 * time.Second, 29 * time.Second}
 	case "patient":
-		return Bounds{28 * time.Second, 27 * time.Second, 40 * time.Second, 4 * time.Second, 5 * time.Second}
+		return Bounds{28 * time.Second, 27 * time.Second, 40 * time.Second, 4 * time.Second, 5 * time.Second, 29 * time.Second}
 	case "wan":
-		return Bounds{40 * time.Second, 40 * time.Second, 90 * time.Second, 16 * time.Second, 25 * time.Second}
+		return Bounds{40 * time.Second, 40 * time.Second, 90 * time.Second, 16 * time.Second, 25 * time.Second, 90 * time.Second}
 	}
-	return Bounds{8 * time.Second, 12 * time.Second, 20 * time.Second, 4 * time.Second, 5 * time.Second}
+	return Bounds{8 * time.Second, 12 * time.Second, 20 * time.Second, 4 * time.Second, 5 * time.Second, 29 * time.Second}
 }
 
 // Recovery summarizes the downtimes of permanent children that one kind of fault caused.
@@ -123,6 +125,21 @@ func (in *Input) downtimeDeadline(g downtime, bound time.Duration) history.Time 
 	return due
 }
 
+// mayHaveBraked reports whether the faults during s may have silenced more than a third of the nodes, and at least two. A node
+// that is merely down is not silent, because its machine refuses connections.
+func (in *Input) mayHaveBraked(s span) bool {
+	silent := make(map[string]bool)
+	for _, f := range in.Faults {
+		if f.Benign || f.Down || !s.touches(span{f.Start, f.End}) {
+			continue
+		}
+		for _, node := range f.Nodes {
+			silent[node] = true
+		}
+	}
+	return len(silent) >= 2 && 3*len(silent) > len(in.Run.Nodes)
+}
+
 // maxCPUWaitShare is the share of time for which an agent may wait for a processor. Above it, the
 // machine counts as too busy for any bound to hold, since pauses of 200 ms are enough to lose an
 // election.
@@ -161,8 +178,11 @@ func checkLiveness(in *Input, v *Verdict) {
 	gaps := in.findDowntimes()
 	for _, g := range gaps {
 		bound := bounds.Other
-		if g.child.Exclusive {
+		switch {
+		case g.child.Exclusive: // it waits for a lease, which the brake does not extend
 			bound = bounds.Exclusive
+		case in.mayHaveBraked(g.span):
+			bound = bounds.Braked
 		}
 		longest = max(longest, g.length())
 		forked := g.to.Add(-g.startup) // the promise is a process, however long a busy machine delays its first line

@@ -94,6 +94,7 @@ func Checkers() []Checker {
 		{"returns", "", "After all nodes have stopped in order and started together, each child runs on the node that it had.", checkReturns},
 		{"nofalsedeath", "P16", "A harmless fault makes no node count as lost, and moves no child.", checkNoFalseDeath},
 		{"restarts", "P16 P35", "Pauses, stalls and outages that the profile tolerates stop no child and reset no connection.", checkNeedlessStops},
+		{"stand-ins", "P38", "A site whose node is silent soon serves from a stand-in. No other child gets one, and none is left at the end.", checkStandIns},
 		{"undisturbed", "P26", "Load from children causes no election, and stops no agent and no healthy child.", checkUndisturbed},
 		{"availability", "P15", "Requests succeed again after the faults have ended.", checkAvailability},
 		{"refusals", "P15", "A request beyond a limit of the cluster gets a clear refusal, and never an internal error.", checkRefusals},

@@ -102,6 +102,8 @@ type Child struct {
 	Named bool `json:"named,omitempty"`
 	// Watched means that the child has a liveness check. It may hang or wait for its node, but must then be listed as a problem.
 	Watched bool `json:"watched,omitempty"`
+	// MayHaveStandIn means that the child is the only instance behind a port, and may have an extra instance, such as a stand-in.
+	MayHaveStandIn bool `json:"may_have_stand_in,omitempty"`
 	// Group is the supervisor whose strategy ties the child to its siblings. Place is the child's
 	// position in that supervisor's start order.
 	Group string `json:"group,omitempty"`
@@ -433,7 +435,7 @@ type Entry struct {
 }
 
 // Command is a user's command in the log. If Type is "lost", it instead records that the node By was
-// declared lost, and Request is the reason.
+// declared lost, and Request is the reason. If Type is "suspect", it records that the node By became suspect.
 type Command struct {
 	Index   uint64 `json:"index"`
 	Type    string `json:"type"`

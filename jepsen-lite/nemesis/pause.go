@@ -14,7 +14,7 @@ import (
 const maxBenignPause = 2 * time.Second
 
 var pauseFaults = []faultKind{
-	{name: "pause-agent", line: "SIGSTOP to the agent of a node; keeper and children go on", needs: lab.CanPause, target: One, uses: usesProcessState, inject: pauseAgent},
+	{name: "pause-agent", line: "SIGSTOP to the agent of a node; the children go on, and after about 10 s the keeper replaces it", needs: lab.CanPause, target: One, uses: usesProcessState, inject: pauseAgent},
 	{name: "pause-leader", line: "SIGSTOP to the agent of the node that leads", needs: lab.CanPause, target: Leader, uses: usesProcessState, inject: pauseAgent},
 	{name: "pause-majority", line: "SIGSTOP to the agents of a majority", needs: lab.CanPause, target: Majority, uses: usesProcessState, inject: pauseAgent, severe: true},
 	{name: "pause-keeper", line: "SIGSTOP to the keeper of a node; agent and children go on", needs: lab.CanPause, target: One, uses: usesProcessState, inject: pauseKeeper},

@@ -10,8 +10,8 @@ import (
 )
 
 var portFaults = []faultKind{
-	{name: "kill-relay", line: "SIGKILL to the relay of a node (workload ports)", needs: lab.CanKill, target: One, uses: usesProcessLifetime, inject: killRelay},
-	{name: "move-child", line: "an operator moves the child behind the port, again and again (workload ports)", target: Server, inject: moveChild},
+	{name: "kill-relay", line: "SIGKILL to the relay of a node (workloads with a port)", needs: lab.CanKill, target: One, uses: usesProcessLifetime, inject: killRelay},
+	{name: "move-child", line: "an operator moves the child behind the port, again and again (workloads with a port)", target: Server, inject: moveChild},
 }
 
 // NeedsPorts reports whether a nemesis needs a workload in which a child has a port.

@@ -88,6 +88,10 @@ func (t *logTracer) recordCommand(index uint64, c *fsm.Command, r fsm.Result) {
 		t.log.Commands = append(t.log.Commands, history.Command{
 			Index: index, Type: "lost", By: c.Node.ID, Request: c.Node.Reason,
 		})
+	case fsm.TypeNodeSuspect:
+		if c.Node.On && r.Err == nil {
+			t.log.Commands = append(t.log.Commands, history.Command{Index: index, Type: "suspect", By: c.Node.ID})
+		}
 	case fsm.TypeApplyTree, fsm.TypeDeleteTree, fsm.TypeVerb, fsm.TypeNames:
 		kind := map[fsm.Type]string{fsm.TypeApplyTree: "apply", fsm.TypeDeleteTree: "delete", fsm.TypeVerb: "verb", fsm.TypeNames: "names"}[c.Type]
 		did := history.Command{Index: index, Type: kind, By: c.By, Request: c.Request}

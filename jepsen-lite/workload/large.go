@@ -15,7 +15,7 @@ const largeSize = 2000
 
 // largeWorkload combines the trees, operations and checkers of others, and adds idle children up to
 // largeSize. It leaves out workloads that change the cluster's membership, fill it with trees, drain nodes,
-// change names, or need heartbeats in time.
+// change names, need heartbeats in time, or have a stand-in behind the port that an exclusive child has here.
 func largeWorkload(others []Workload) Workload {
 	w := Workload{
 		Name: "large", Line: "2,000 children, among them those of the other workloads",
@@ -23,8 +23,8 @@ func largeWorkload(others []Workload) Workload {
 	}
 	children := 0
 	for _, o := range others {
-		hasWatchedChildren := slices.ContainsFunc(o.Expect(), func(c history.Child) bool { return c.Watched })
-		if o.Churn || o.Crowd > 0 || o.HasVolumes() || o.MaxNames() > 0 || hasWatchedChildren {
+		hasUnsuitedChild := slices.ContainsFunc(o.Expect(), func(c history.Child) bool { return c.Watched || c.MayHaveStandIn })
+		if o.Churn || o.Crowd > 0 || o.HasVolumes() || o.MaxNames() > 0 || hasUnsuitedChild {
 			continue
 		}
 		maps.Copy(w.Mix, o.Mix)

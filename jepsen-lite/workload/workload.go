@@ -61,6 +61,8 @@ type Tree struct {
 	grace time.Duration
 	// keys are further lines for each child in the tree file. instances are the names of the instances that they give it.
 	keys, instances []string
+	// mayHaveStandIn says that these keys let the child have a stand-in.
+	mayHaveStandIn bool
 	// maxNames makes the child the template of a named pool with this limit. Clients add and remove the instances.
 	maxNames int
 }
@@ -95,7 +97,7 @@ const (
 )
 
 // commonCheckers check every run.
-var commonCheckers = []string{"evidence", "linearizable", "durability", "liveness", "once", "equality", "availability", "health", "resources", "logs"}
+var commonCheckers = []string{"evidence", "linearizable", "durability", "liveness", "once", "stand-ins", "equality", "availability", "health", "resources", "logs"}
 
 const defaultGrace = 2 * time.Second
 
@@ -158,7 +160,7 @@ func smallWorkloads() []Workload {
 			Checkers: []string{"overlap", "connections", "succession"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
 			Trees: []Tree{{Name: "served", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, witness.Script{Serve: true})}, steady},
 		},
-		volumeWorkload(calm), outageWorkload(calm), healthWorkload(calm, steady), namesWorkload(steady),
+		volumeWorkload(calm), outageWorkload(calm), standInWorkload(calm, steady), healthWorkload(calm, steady), namesWorkload(steady),
 		{
 			Name: "churn", Line: "nodes join and leave between faults",
 			Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Churn: true, Trees: []Tree{steady},
@@ -200,6 +202,21 @@ func outageWorkload(mix map[history.Kind]int) Workload {
 			{Name: "pinned", Policy: generousPolicy, Children: three, keys: []string{"move_after: never"}},
 			{Name: "job", Policy: generousPolicy, Children: three, keys: []string{"schedule: every 5s"}},
 			{Name: "server", Policy: generousPolicy, Children: membersWithScript(1, witness.Script{Serve: true})},
+		},
+	}
+}
+
+// standInWorkload has a site that gets a stand-in when its node is suspect. Its other children get none: the queue starts
+// first too, but has no port.
+func standInWorkload(mix map[history.Kind]int, steady Tree) Workload {
+	keys, instances := []string{"replicas: 1", "update: {order: start_first}"}, []string{"1"}
+	return Workload{
+		Name: "stand-in", Line: "clients on every node use a site with one instance, which gets a stand-in with the profile patient",
+		Checkers: []string{"restarts", "connections"}, Mix: mix, Clients: 5, Pace: 400 * time.Millisecond,
+		Trees: []Tree{
+			{Name: "site", Policy: generousPolicy, Children: membersWithScript(1, witness.Script{Serve: true}), keys: keys, instances: instances, mayHaveStandIn: true},
+			{Name: "queue", Policy: generousPolicy, Children: membersWithScript(3, witness.Script{}), keys: keys, instances: instances},
+			steady,
 		},
 	}
 }
@@ -264,7 +281,7 @@ func (w Workload) Expect() []history.Child {
 		for i, m := range t.Children {
 			c := history.Child{
 				Path: t.Name + "/" + m.ID, Exclusive: t.Exclusive, Permanent: !t.Toggled && !t.Held && m.Script.Crash == 0 && t.Strategy == "",
-				Restarts: t.Restarts, Period: t.Period, Watched: m.Script.Watchdog, Named: t.maxNames > 0,
+				Restarts: t.Restarts, Period: t.Period, Watched: m.Script.Watchdog, Named: t.maxNames > 0, MayHaveStandIn: t.mayHaveStandIn,
 			}
 			if m.Script.Save > 0 || len(t.keys) > 0 || c.Named { // it may wait for its node, its schedule or its name
 				c.Permanent = false

@@ -130,4 +130,4 @@ suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simte
 # A row without paths is not part of "make test-all".
 suite test 4 "$everyday" ''
 suite test-ci 6 "$tools" ''
-suite bench 60 "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
+suite bench 66 "$containers $docker nftables haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
