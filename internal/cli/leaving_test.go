@@ -13,7 +13,7 @@ import (
 // afterwards. What belongs to a node does not count.
 func TestEndsOnlyWhenDone(t *testing.T) {
 	t.Parallel()
-	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "patient"})
 	run := func(want int, line string) string {
 		t.Helper()
 		r := runBinary(t, ".", "name: lab\nchildren:\n  - {id: cup, run: sleep 99}\n  - {id: log, run: sleep 99, each_node: true}\n"+
@@ -45,6 +45,7 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 	if wasOnDrained := strings.HasSuffix(moved.out, "n2\n"); strings.Contains(out, "lab/cup runs") != wasOnDrained {
 		t.Errorf("drain must name lab/cup exactly if it has moved it, after\n%s\nbut says\n%s", moved.out, out)
 	}
+	has(run(1, "drain n2 --force"), "fits on no other node: ", "node n2 is empty, but not all of its children are ready elsewhere", "is not running on any node: ")
 	run(0, "undrain n2")
 	c.Wait("all triplets run", func(s apitype.Status) string {
 		for _, ch := range s.Trees[0].Children {
