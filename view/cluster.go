@@ -14,7 +14,7 @@ import (
 func (s *survey) checkQuorum() {
 	var missing []string
 	for _, n := range s.nodes {
-		here, votes := n.State == fsm.NodeAlive && !s.r.Silent[n.ID], slices.Contains(s.r.Voters, n.ID)
+		here, votes := s.r.isReachable(n), slices.Contains(s.r.Voters, n.ID)
 		if here && !s.isUnseenSinceRecovery(n.ID) {
 			s.Nodes++
 		}

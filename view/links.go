@@ -3,7 +3,6 @@ package view
 import (
 	"slices"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/status/brokenlink"
 )
@@ -18,7 +17,7 @@ func (s *survey) explainBrokenLink(f *finding, id string) bool {
 	link := "gossip still sees " + n.Name + " running, so the link between " + n.Name + " and the leader " + s.Leader + " is broken"
 	f.Cause = textutil.JoinClauses(f.Cause, link, "to give "+n.Name+" up, power it off first")
 	for _, other := range s.nodes {
-		if other.ID != s.r.Leader && other.State == fsm.NodeAlive && !s.r.Silent[other.ID] && slices.Contains(s.r.Voters, other.ID) {
+		if other.ID != s.r.Leader && s.r.isReachable(other) && slices.Contains(s.r.Voters, other.ID) {
 			f.addRemedies(commandRemedy("Choose a leader that may still reach "+n.Name, "raft transfer", other.Name))
 			break
 		}

@@ -55,7 +55,7 @@ func (s *survey) checkPeers(n *fsm.Node, unreachable []netmap.UnreachablePeer) {
 	const maxPeers = 16 // the report may come from a worker node
 	for _, p := range unreachable[:min(len(unreachable), maxPeers)] {
 		peer, err := s.v.Node(p.ID)
-		if err != nil || peer.State != fsm.NodeAlive || s.r.Silent[peer.ID] || s.r.Nodes[peer.ID].Network.Mesh != "" {
+		if err != nil || !s.r.isReachable(peer) || s.r.Nodes[peer.ID].Network.Mesh != "" {
 			continue
 		}
 		pair, port := min(n.Name, peer.Name)+" to "+max(n.Name, peer.Name), strconv.Itoa(int(p.Port))

@@ -29,7 +29,7 @@ func (s *survey) checkNode(n *fsm.Node) {
 	switch {
 	case (n.State == fsm.NodeGone || n.Succeeded) && !n.Unfenced(), n.NeverStarted():
 		return
-	case n.State != fsm.NodeAlive || s.r.Silent[n.ID]:
+	case !s.r.isReachable(n):
 		s.absent[n.ID] = s.reportLostNode(n)
 		return
 	case s.isUnseenSinceRecovery(n.ID):
@@ -85,6 +85,10 @@ func (s *survey) reportLostNode(n *fsm.Node) *finding {
 			f.Cause = "the cluster was recovered without it; do not start it with its old data dir, which can form a second cluster"
 		}
 		if s.explainBrokenLink(f, n.ID) {
+			return
+		}
+		if isBrieflySuspect(n) && !s.isUnseenSinceRecovery(n.ID) {
+			s.explainSuspicion(f, n)
 			return
 		}
 		f.addRemedies(s.returnRemedy(n.ID, n.Name))

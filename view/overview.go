@@ -26,7 +26,9 @@ type Overview struct {
 
 	Children int `json:"children" doc:"Workers that should run"`
 	Running  int `json:"running"`
-	Nodes    int `json:"nodes" doc:"Nodes that are alive"`
+	// Unreachable is part of Running.
+	Unreachable int `json:"unreachable,omitempty" doc:"How many of the running workers are on suspect nodes, so that nobody knows whether they still run"`
+	Nodes       int `json:"nodes" doc:"Nodes that are alive"`
 
 	Leader       string `json:"leader,omitempty"`
 	Voters       int    `json:"voters"`
@@ -61,6 +63,7 @@ func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 	s.linkConsequences()
 	s.checkSites()
 	s.checkTokens()
+	s.deferConsequencesOfSuspicions()
 	s.buildOverview()
 	return s.Overview
 }
@@ -111,6 +114,9 @@ func (s *survey) summarySentence() string {
 	switch {
 	case s.r.NoLeader:
 		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, Span(s.Age), formatNumber(s.Running), formatCount(s.Children, "child ran", "children ran"))
+	case s.Unreachable > 0:
+		runs = fmt.Sprintf("%s of %s, and %s. %s", formatNumber(s.Running-s.Unreachable), formatCount(s.Children, "child runs", "children run"),
+			formatCount(s.Unreachable, "is on a suspect node", "are on a suspect node"), nodesUp)
 	case todo == nil && s.Running < s.Children:
 		verdict = "Nothing to act on"
 	case s.Children == 0:

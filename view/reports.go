@@ -36,7 +36,7 @@ type Reports struct {
 	Age    time.Duration
 	Voters []string
 	// Silent holds the nodes that the reporting node cannot reach, whether or not they are declared
-	// lost.
+	// lost. To ask about a node, use IsSuspect.
 	Silent map[string]bool
 	// Gossiping holds the nodes that gossip considers alive.
 	Gossiping map[string]bool

@@ -265,11 +265,11 @@ func (r *simulation) simulateNodes(v fsm.View, paths []string) []fsm.Command {
 	return []fsm.Command{{Type: fsm.TypeEvents, Events: events}}
 }
 
-// simulateLeader returns what a leader would propose if it had contact with all nodes that are alive.
+// simulateLeader returns what a leader would propose if it had contact with all nodes that are alive and not suspect.
 func (r *simulation) simulateLeader(v fsm.View) []fsm.Command {
 	seen := make(map[string]decide.Seen)
 	for _, n := range v.Nodes() {
-		seen[n.ID] = decide.Seen{Session: n.State == fsm.NodeAlive}
+		seen[n.ID] = decide.Seen{Session: !n.IsUnheard()}
 	}
 	next := func() []fsm.Command { // moves for balance only depend on the time that the dry run skips
 		return slices.DeleteFunc(r.decider.Next(v, r.now, seen), func(c fsm.Command) bool { return c.Evict != nil && c.Evict.Cause == tree.CauseRebalance })

@@ -93,6 +93,9 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 	if child, _ := s.v.Tree(st.Tree()).Child(st.Child()); child.Phase == tree.PhaseStopped { // an operator wants it so
 		return
 	}
+	if isBrieflySuspect(s.v.Roster().Node(s.v.Where()[st.Traffic.Hanging])) { // the finding about that node says why
+		return
+	}
 	recent := st.Traffic.Recent
 	f := s.addFinding(SiteFailing, st.Tree(), Act, 0, func(f *finding) {
 		f.Path = st.Child()

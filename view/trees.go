@@ -131,6 +131,9 @@ func (w *treeWalk) checkWorker(c core.Inspected, in supervisorScope) {
 	if p := c.OwnPause(); p != nil {
 		w.reportPause(p)
 	}
+	if w.t.IsStandIn(c) { // it is removed by itself if it does not work
+		return
+	}
 	if c.Spec().Job != nil {
 		w.checkJob(c, in)
 	}
@@ -166,6 +169,9 @@ func (w *treeWalk) checkRunningWorker(c core.Inspected, in supervisorScope) {
 	}
 	if !w.t.IsExtra(c) {
 		w.Running++
+		if f != nil {
+			w.Unreachable++
+		}
 	}
 	w.checkReadiness(c)
 	w.checkLivenessWarning(c)

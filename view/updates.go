@@ -35,7 +35,10 @@ func (w *treeWalk) checkRollout() {
 	case r.Migration != "":
 		list(Updating, Note, "waits for the running migration "+r.Migration, w.migrationRemedies(r.Migration)...)
 	case r.Phase == tree.RolloutUpdating:
-		list(Updating, Note, "is"+at, actionRemedy("Pause the update", "rollout-pause", w.name))
+		f := list(Updating, Note, "is"+at, actionRemedy("Pause the update", "rollout-pause", w.name))
+		if nodes := w.r.NodesAwaitedByUpdate(w.v, w.t); nodes != nil {
+			f.Headline += ", and waits for " + formatNameList(nodes)
+		}
 	case r.Phase == tree.RolloutReverting:
 		list(Updating, Note, "is being rolled back,"+at, seeWhyRemedy(w.name))
 	case r.Phase == tree.RolloutHalted && r.Canary:

@@ -53,7 +53,7 @@ func (w *world) apply(cmd fsm.Command) {
 
 func (w *world) settle() {
 	if !w.deaf {
-		w.must((&simulation{m: w.M, now: w.Clock, decider: decide.NewDecider(decide.TimesOf("lan"))}).runUntilSettled())
+		w.must((&simulation{m: w.M, now: w.Clock, extras: make(map[string]bool), decider: decide.NewDecider(decide.TimesOf("lan"))}).runUntilSettled())
 	}
 }
 
@@ -72,6 +72,8 @@ func (w *world) do(lines ...string) (printed []string) {
 			printed = w.preview(w.action(rest))
 		case "sibling":
 			w.M.View(func(v fsm.View) { printed = []string{strconv.Quote(StoppedBy(v.Tree(tree.TreeName(rest)), rest))} })
+		case "stand-in":
+			w.M.View(func(v fsm.View) { printed = []string{strconv.Quote(DescribeStandIn(v, rest))} })
 		case "repeat":
 			n, commands, _ := strings.Cut(rest, " ")
 			times, err := strconv.Atoi(n)
@@ -214,6 +216,9 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 	case "lose":
 		ref.Reason = cmp.Or(more, ref.Reason)
 		return fsm.Command{Type: fsm.TypeNodeLost, Node: ref}
+	case "suspect", "hear":
+		ref.On = verb == "suspect"
+		return fsm.Command{Type: fsm.TypeNodeSuspect, Node: ref}
 	case "leave":
 		ref.Reason, ref.Leased = "asked to leave by ann", true
 		return fsm.Command{Type: fsm.TypeNodeLeft, Node: ref}

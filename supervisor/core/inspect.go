@@ -159,3 +159,16 @@ func (t *Tree) Find(path string) (Inspected, bool) {
 func (t *Tree) Decisions(c Inspected, ds []tree.Decision) []tree.Decision {
 	return t.journal.appendHistory(c.n, ds)
 }
+
+// UpdateWaitsFor reports whether the update cannot finish while the given node does not answer. A worker there is not updated
+// yet, or the instances on other nodes get no turn because it is out of service.
+func (t *Tree) UpdateWaitsFor(host string) bool {
+	if !t.updates.rollout.isProgressing() {
+		return false
+	}
+	isTrying := slices.ContainsFunc(t.updates.groups, func(g *rolloutGroup) bool { return len(g.updating) > 0 })
+	return slices.ContainsFunc(t.hosts.workersOnHost(host), func(n *node) bool {
+		holdsUpOthers := !isTrying && n.hasStandIns() && t.isUnheard(n) && t.extras.hasInstanceInRollout(n.parent)
+		return n.rolloutTurn() != "" && n.effectivePause() == nil || holdsUpOthers
+	})
+}

@@ -50,11 +50,76 @@ func (tn *turns) wantsStandIn(n *node) bool {
 	return n.effectivePause() == nil && !tn.otherTrees.startsBlocked && !hasOther && !tn.extras.hasHadStandIn(s) && tn.isInOutage(s)
 }
 
-// mayHaveStandIn reports whether the spec of the instance n allows a stand-in. A worker without ports has no clients that wait,
-// and a second process might do its work twice. A temporary worker would not start again if its node were lost.
+// mayHaveStandIn reports whether the spec of the instance n allows a stand-in, and its child can have extra instances now.
 func (tn *turns) mayHaveStandIn(n *node) bool {
 	_, policy := tn.nodes.plannedPolicy(n, tree.CauseNodeLost)
-	return tn.extras.startsFirst(n, policy) && len(n.spec.Program.Ports) > 0 && !n.hasVolumes() && n.isRestartableWorker()
+	return tn.extras.startsFirst(n, policy) && tn.standInConflict(n) == ""
+}
+
+func (tn *turns) standInConflict(n *node) string {
+	_, policy := tn.nodes.nearestUpdatePolicy(n)
+	return StandInConflict(&tn.nodes.spec, n.parent.spec, n.spec, policy, n.exclusive)
+}
+
+// StandInConflict says what in a tree file rules out a stand-in for a worker. It returns "" if nothing does. parent is the
+// worker's supervisor in the expanded tree, or nil for the root. policy is the nearest update policy, or nil. exclusive says
+// whether a supervisor above makes the worker exclusive.
+func StandInConflict(file *tree.Spec, parent, worker *tree.ChildSpec, policy *tree.UpdatePolicy, exclusive bool) string {
+	isInstance, key := parent != nil && parent.Many(), worker.StartFirstConflict(exclusive)
+	switch {
+	case key == "exclusive":
+		return "it is exclusive"
+	case len(worker.Program.Volumes) > 0:
+		return "it has volumes"
+	case key != "":
+		return "it has `" + key + "`"
+	case isInstance && parent.EachNode:
+		return "it has `each_node`"
+	case isInstance && parent.IsNamedPool():
+		return "it is a named instance"
+	case worker.RestartType == tree.Temporary: // it would not start again if its node were lost
+		return "it is temporary"
+	case len(worker.Program.Ports) == 0: // no clients wait for it, and a second process might do its work twice
+		return "it has no ports"
+	case policy == nil || !asksToStartFirst(file, *policy, worker.Program):
+		return "its updates do not have `order: start_first`"
+	case !isInstance:
+		return "it is a single worker; set `replicas: 1` if two processes may run at once"
+	}
+	return ""
+}
+
+// StandInFor returns the stand-in of the child that the worker c belongs to. It returns false if there is none.
+func (t *Tree) StandInFor(c Inspected) (Inspected, bool) {
+	if s := c.n.parent; s != nil && t.extras.hasHadStandIn(s) {
+		if _, extras := t.extras.splitInstances(s); len(extras) > 0 {
+			return Inspected{extras[0]}, true
+		}
+	}
+	return Inspected{}, false
+}
+
+// IsStandIn reports whether a child of the tree is a stand-in.
+func (t *Tree) IsStandIn(c Inspected) bool { return t.extras.isStandIn(c.n) }
+
+// WhyNoStandIn says why the tree wants no stand-in for the worker c, whose node is suspect. It returns "" if the tree wants
+// one, or if the reason is that c need not run.
+func (t *Tree) WhyNoStandIn(c Inspected) string {
+	n := c.n
+	if n.parent == nil || !n.shouldServe() {
+		return ""
+	}
+	switch conflict := t.turns.standInConflict(n); {
+	case conflict != "":
+		return conflict
+	case t.extras.hasHadStandIn(n.parent):
+		return "it has had one, which has exited or could not run"
+	case slices.ContainsFunc(n.parent.children, t.isInService):
+		return "another instance serves"
+	case n.effectivePause() != nil:
+		return "it is paused"
+	}
+	return ""
 }
 
 // isInOutage reports whether a regular instance of s should serve, and none is in service.

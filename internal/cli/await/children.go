@@ -24,6 +24,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/lastoutput"
 	"github.com/selfware/selfware/internal/cli/progress"
+	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/tree"
@@ -229,10 +230,7 @@ func isDownAfterCrash(ch apitype.ChildStatus) bool {
 
 func listStatuses(children []apitype.ChildStatus) (items []string) {
 	for _, ch := range children {
-		if ch.Status == "running" {
-			ch.Status = "not ready"
-		}
-		items = append(items, ch.Path+" ("+ch.Status+")")
+		items = append(items, ch.Path+" ("+show.ShortStatus(ch)+")")
 	}
 	return items
 }

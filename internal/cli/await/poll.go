@@ -3,6 +3,7 @@ package await
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -47,8 +48,21 @@ const (
 	StablePolls = 5
 )
 
-// IsReady reports whether a worker has started and passes its readiness check.
-func IsReady(ch apitype.ChildStatus) bool { return ch.Status == "running" && ch.NotReady == "" }
+// IsReady reports whether a worker has started and passes its readiness check, on a node that still answers.
+func IsReady(ch apitype.ChildStatus) bool {
+	return ch.Status == "running" && ch.NotReady == "" && !ch.Unreachable
+}
+
+// WillFreeRoom reports whether a worker is about to give up its room on a node. A stand-in gives way to an instance that finds
+// no other room.
+func WillFreeRoom(ch apitype.ChildStatus) bool { return ch.StandIn || ch.Status == "stopping" }
+
+// FitsNowhere reports whether no node has room for a worker of the tree t, and no sibling is about to free some.
+func FitsNowhere(t apitype.TreeStatus, ch apitype.ChildStatus) bool {
+	return ch.Nowhere && !slices.ContainsFunc(t.Children, func(other apitype.ChildStatus) bool {
+		return WillFreeRoom(other) && other.Path != ch.Path && path.Dir(other.Path) == path.Dir(ch.Path)
+	})
+}
 
 // DescribeUnready says what a worker that moves or restarts is waiting for.
 func DescribeUnready(ch apitype.ChildStatus) string {
@@ -56,6 +70,8 @@ func DescribeUnready(ch apitype.ChildStatus) string {
 	switch {
 	case ch.WaitsFor != "":
 		state, why = "waits", ch.WaitsFor
+	case ch.Unreachable:
+		why = show.ShortStatus(ch)
 	case ch.NotReady != "":
 		state, why = "not ready", ch.NotReady
 	case ch.Status == "running":
@@ -71,7 +87,7 @@ func IsRunningWorker(ch apitype.ChildStatus) bool {
 	return !ch.Supervisor && ch.Job == nil && !ch.Extra && ch.PID != 0
 }
 
-// IsUserOf reports whether the worker at path runs and moves with a volume.
-func IsUserOf(v apitype.Volume, path string) bool {
-	return path == v.User || slices.ContainsFunc(v.MovesWith(), func(child string) bool { return paths.IsWithin(path, child) })
+// IsUserOf reports whether the worker with this path runs and moves with a volume.
+func IsUserOf(v apitype.Volume, worker string) bool {
+	return worker == v.User || slices.ContainsFunc(v.MovesWith(), func(child string) bool { return paths.IsWithin(worker, child) })
 }

@@ -97,11 +97,13 @@ type restartingChildren struct {
 	before map[string]apitype.ChildStatus // status before the restart, by path
 }
 
+// selectWorkers returns the workers that the restart waits for. Their field Nowhere is the result of await.FitsNowhere.
 func (r restartingChildren) selectWorkers(trees []apitype.TreeStatus) (workers []apitype.ChildStatus) {
 	selected := childpath.NewSet(r.paths...)
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if !ch.Supervisor && ch.Job == nil && ch.Paused == nil && selected.Covers(ch.Path) {
+			if !ch.Supervisor && !ch.StandIn && ch.Job == nil && ch.Paused == nil && selected.Covers(ch.Path) {
+				ch.Nowhere = await.FitsNowhere(t, ch)
 				workers = append(workers, ch)
 			}
 		}

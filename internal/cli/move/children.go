@@ -42,7 +42,7 @@ func selectRunningWorkers(trees []apitype.TreeStatus, include func(apitype.Child
 func (m movingChildren) dropBrokenNames(before []apitype.TreeStatus) {
 	for _, t := range before {
 		for _, ch := range t.Children {
-			if ch.Named && (!await.IsReady(ch) || ch.Budget.Used > 0) {
+			if ch.Named && (ch.Status != "running" || ch.NotReady != "" || ch.Budget.Used > 0) {
 				delete(m.before, ch.Path)
 			}
 		}
@@ -52,7 +52,7 @@ func (m movingChildren) dropBrokenNames(before []apitype.TreeStatus) {
 // allRunOnDestination reports whether there are running children, and all are on the required node.
 func (m movingChildren) allRunOnDestination() bool {
 	for _, ch := range m.before {
-		if ch.Node != m.to {
+		if ch.Node != m.to || ch.Unreachable {
 			return false
 		}
 	}
@@ -147,7 +147,7 @@ func (m movingChildren) checkProgress(trees []apitype.TreeStatus) (f moveProgres
 			f.fingerprint += fmt.Sprintln(ch.Path, ch.Epoch, ch.Status)
 			runs := ch.PID != 0
 			switch {
-			case ch.Status == "failed", ch.Nowhere:
+			case ch.Status == "failed", await.FitsNowhere(t, ch):
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s is not running on any node: %s", ch.Path, ch.Reason)))
 			case ch.WaitsFor != "" && ch.Node == was.Node, !await.IsReady(ch) && slices.Contains([]string{"stopping", "pending", "backoff", "starting", "running"}, ch.Status):
 				f.moving = append(f.moving, await.DescribeUnready(ch))

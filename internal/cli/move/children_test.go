@@ -91,3 +91,15 @@ func TestArrive(t *testing.T) {
 		t.Errorf("ended by the user: %v", err)
 	}
 }
+
+func TestMoveDoesNotRestOnASuspectNode(t *testing.T) {
+	m := movingChildren{before: map[string]apitype.ChildStatus{"a/w/1": {Node: "n1", Epoch: 1, PID: 1}}}
+	for name, children := range map[string][]apitype.ChildStatus{
+		"its new node is suspect":   {{Path: "a/w/1", Status: "running", Node: "n2", Epoch: 2, PID: 2, Unreachable: true}},
+		"its stand-in has the room": {{Path: "a/w/1", Status: "pending", Epoch: 2, Nowhere: true}, {Path: "a/w/2", Status: "running", StandIn: true}},
+	} {
+		if p := m.checkProgress([]apitype.TreeStatus{{Children: children}}); len(p.moving) != 1 {
+			t.Errorf("%s: %+v", name, p)
+		}
+	}
+}

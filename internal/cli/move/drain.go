@@ -22,6 +22,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
+	"github.com/selfware/selfware/view"
 )
 
 // DrainCommand returns the command drain.
@@ -136,7 +137,7 @@ func previewEvacuation(c *cli.Context, cl *client.Client, st apitype.Status, nam
 	}
 	e.movingChildren = selectRunningWorkers(st.Trees, func(ch apitype.ChildStatus) bool { return ch.Node == e.node })
 	e.dropBrokenNames(st.Trees)
-	all, err := fetchLeaving(c.Context, cl, nameOrID)
+	all, err := fetchLeaving(c.Context, cl, nameOrID, st)
 	for _, ch := range all {
 		switch {
 		case ch.Stays && mayStay(ch):
@@ -149,12 +150,21 @@ func previewEvacuation(c *cli.Context, cl *client.Client, st apitype.Status, nam
 	return e, err
 }
 
-func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string) ([]apitype.Leaving, error) {
+// fetchLeaving returns the children that must leave a node. A stand-in in st needs no other node, because it is removed by itself.
+func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string, st apitype.Status) ([]apitype.Leaving, error) {
 	all, err := cl.Leaving(ctx, nameOrID)
 	if connect.IsNotFound(err) {
 		return nil, nil // the node does not exist, so the change will be refused
 	}
-	return all, err
+	standIns := make(map[string]bool)
+	for _, t := range st.Trees {
+		for _, ch := range t.Children {
+			if ch.StandIn {
+				standIns[ch.Path] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(ch apitype.Leaving) bool { return standIns[ch.Path] }), err
 }
 
 // drainClient is the part of *client.Client that following a drain needs.
@@ -173,6 +183,8 @@ type drainFollower struct {
 	volumes  volumeFollower
 	exits    *await.ExitCheck // may be nil
 	printed  []string         // the last list of remaining children that was printed
+	// printedWait is the last line about suspect nodes that was printed.
+	printedWait string
 }
 
 func (d *drainFollower) follow(ctx context.Context) error {
@@ -238,6 +250,10 @@ func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]apitype.Leav
 			d.printed, staying = s.remaining, s.staying
 			fmt.Fprintf(d.out, "  %d left: %s\n", len(s.remaining), console.ShortList(s.remaining))
 		}
+		if text := s.describeWaitForSuspects(); text != "" && text != d.printedWait {
+			d.printedWait = text
+			fmt.Fprintln(d.out, "  "+text)
+		}
 		if text := d.volumes.describeProgress(); text != "" {
 			waiting.For(text)
 		} else if len(d.printed) > 0 {
@@ -257,7 +273,8 @@ func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]apitype.Leav
 type drainState struct {
 	remaining []string // a line for each child that still runs on the node
 	staying   []apitype.Leaving
-	// isStuck is true if all children that should move must stay, and no stopping child is about to free room.
+	suspects  []string // the names of the other nodes that are suspect
+	// isStuck is true if all children that should move must stay, and neither a suspect node nor another child may soon offer room.
 	isEmpty, isStuck bool
 }
 
@@ -269,16 +286,17 @@ func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error
 	if err != nil {
 		return s, err
 	}
-	name, children, stopping := d.node, 0, false
+	name, children, mayGetRoom := d.node, 0, false
 	for _, n := range st.Nodes {
 		if n.Name == d.node || n.ID == d.node {
 			name, children = n.Name, n.Children
-			break
+		} else if n.Status == "suspect" && n.Paused == nil { // it answers again or is lost within seconds
+			s.suspects = append(s.suspects, show.Clean(n.Name))
 		}
 	}
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
-			stopping = stopping || ch.Status == "stopping"
+			mayGetRoom = mayGetRoom || await.WillFreeRoom(ch)
 			if !ch.Supervisor && ch.Node == name && ch.PID != 0 {
 				s.remaining = append(s.remaining, describeRemaining(ch))
 			}
@@ -289,11 +307,19 @@ func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error
 	if s.isEmpty {
 		return s, nil
 	}
-	leaving, err := fetchLeaving(ctx, d.cl, d.node)
+	leaving, err := fetchLeaving(ctx, d.cl, d.node, st)
 	d.volumes.markStayingUsers(leaving)
 	s.staying = slices.DeleteFunc(slices.Clone(leaving), func(ch apitype.Leaving) bool { return !ch.Stays })
-	s.isStuck = len(s.staying) > 0 && len(s.staying) == len(leaving) && !stopping && !volumesLeave
+	s.isStuck = len(s.staying) > 0 && len(s.staying) == len(leaving) && !mayGetRoom && len(s.suspects) == 0 && !volumesLeave
 	return s, err
+}
+
+// describeWaitForSuspects says that children stay on the node while other nodes are suspect, or returns "".
+func (s drainState) describeWaitForSuspects() string {
+	if len(s.staying) == 0 || len(s.suspects) == 0 {
+		return ""
+	}
+	return show.Clean(s.staying[0].Path) + " fits on no node that answers; " + view.DescribeAwaitedNodes(s.suspects)
 }
 
 func describeRemaining(ch apitype.ChildStatus) string {
@@ -302,6 +328,8 @@ func describeRemaining(ch apitype.ChildStatus) string {
 		return show.Clean(fmt.Sprintf("%s (%s, paused)", ch.Path, ch.Status))
 	case ch.WaitsFor != "":
 		return show.Clean(fmt.Sprintf("%s (waits: %s)", ch.Path, ch.WaitsFor))
+	case ch.Unreachable:
+		return show.Clean(fmt.Sprintf("%s (%s)", ch.Path, show.ShortStatus(ch)))
 	}
 	return show.Clean(fmt.Sprintf("%s (%s)", ch.Path, ch.Status))
 }

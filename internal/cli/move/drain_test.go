@@ -75,3 +75,56 @@ func TestDrainAdvisesByTheReasonWhyAChildStays(t *testing.T) {
 		}
 	}
 }
+
+// pausingCluster answers like a cluster in which the node n2 is suspect until some time. Until then, the child on the drained
+// node n1 fits nowhere else. Afterwards a regular child has moved to n2, and a stand-in is gone.
+type pausingCluster struct {
+	until time.Time
+	child apitype.ChildStatus
+}
+
+func (c pausingCluster) Status(context.Context) (apitype.Status, error) {
+	nodes, children := []apitype.NodeStatus{{Name: "n1"}, {Name: "n2"}}, []apitype.ChildStatus{c.child}
+	switch {
+	case time.Now().Before(c.until):
+		nodes[0].Children, nodes[1].Status = 1, "suspect"
+	case c.child.StandIn:
+		children = nil
+	default:
+		children[0].Node, children[0].Epoch = "n2", 2
+	}
+	return apitype.Status{Nodes: nodes, Trees: []apitype.TreeStatus{{Children: children}}}, nil
+}
+
+func (c pausingCluster) Leaving(context.Context, string) ([]apitype.Leaving, error) {
+	return []apitype.Leaving{{Path: c.child.Path, Nowhere: "n2: is suspect", Stays: true}}, nil
+}
+
+func TestDrainWaitsForASuspectNode(t *testing.T) {
+	for name, test := range map[string]struct {
+		isStandIn bool
+		timeout   time.Duration
+		want      string
+	}{
+		"it returns":       {false, time.Minute, "a/web fits on no node that answers; it waits until the suspect node n2 answers or is lost\na/web runs on n2\nn1 is drained"},
+		"the time is over": {false, 5 * time.Second, "cannot move and keep running there:\na/web: n2: is suspect"},
+		"a stand-in goes":  {true, time.Minute, "1 left: a/web (running)\nn1 is drained"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeout(t.Context(), test.timeout)
+				defer cancel()
+				child := apitype.ChildStatus{Path: "a/web", Status: "running", Node: "n1", Epoch: 1, PID: 1, Extra: test.isStandIn, StandIn: test.isStandIn}
+				children := selectRunningWorkers([]apitype.TreeStatus{{Children: []apitype.ChildStatus{child}}}, func(apitype.ChildStatus) bool { return true })
+				var out strings.Builder
+				d := drainFollower{cl: pausingCluster{time.Now().Add(15 * time.Second), child}, out: &out, node: "n1", children: children}
+				if err := d.follow(ctx); err != nil {
+					out.WriteString(err.Error())
+				}
+				if !strings.Contains(out.String(), test.want) {
+					t.Errorf("%q is missing in\n%s", test.want, &out)
+				}
+			})
+		})
+	}
+}

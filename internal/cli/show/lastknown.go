@@ -24,13 +24,13 @@ func LastKnown(w io.Writer, asOf time.Time, s Style) {
 const dateTimeLayout = "2006-01-02 15:04:05.000 -07:00"
 
 // Doubt sets the status of children to "unknown" where it cannot be known. With a leader, those are the children that
-// count as running on a lost node until its lease has expired. Without a leader, they are the children on unreachable
-// nodes, and exclusive children.
+// count as running on a node that is suspect or lost. Without a leader, they are all children on such nodes, and exclusive
+// children.
 func Doubt(nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 	hasLeader := slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Leader })
-	silent := make(map[string]bool)
+	statusOf := make(map[string]string)
 	for _, n := range nodes {
-		silent[n.Name] = n.Status == "lost" || n.Status == "suspect" && !hasLeader
+		statusOf[n.Name] = n.Status
 	}
 	for i := range trees {
 		t := &trees[i]
@@ -39,8 +39,10 @@ func Doubt(nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 			if ch.Supervisor || ch.PID == 0 || hasLeader && ch.Status != "running" {
 				continue
 			}
-			switch {
-			case silent[ch.Node]:
+			switch node := statusOf[ch.Node]; {
+			case node == "suspect" && hasLeader:
+				ch.Reason = fmt.Sprintf("it was %s when last seen, but its node %s is suspect", ch.Status, ch.Node)
+			case node == "suspect", node == "lost":
 				ch.Reason = fmt.Sprintf("it was %s when last seen, but %s is unreachable", ch.Status, ch.Node)
 			case ch.Exclusive && !hasLeader:
 				ch.Reason = fmt.Sprintf("it was %s when last seen, but exclusive children stop when there is no leader", ch.Status)

@@ -27,7 +27,7 @@ func countNamedPools(t apitype.TreeStatus) map[string]namedPool {
 			continue
 		}
 		pool := pools[path.Dir(ch.Path)]
-		if ch.Status == "running" && !isUnready(ch) {
+		if ch.Status == "running" && isSteady(ch) {
 			pool.serving++
 		} else {
 			pool.down = append(pool.down, ch)
@@ -48,7 +48,7 @@ type namedRun struct {
 func (t *settlingTree) updateNamedPools(now apitype.TreeStatus) {
 	unproven, since := countNamedPools(now), make(map[namedRun]time.Time)
 	for _, ch := range now.Children {
-		if !ch.Named || ch.Status != "running" || isUnready(ch) {
+		if !ch.Named || ch.Status != "running" || !isSteady(ch) {
 			continue
 		}
 		run := namedRun{ch.Path, ch.Epoch}

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/view"
 )
 
 // isRolling reports whether an update is in progress and continues by itself.
@@ -74,6 +75,8 @@ func describeRollout(r *apitype.Rollout, s Style) string {
 		return line + adviseOnHaltedUpdate(r)
 	}
 	switch n := len(r.Trying); {
+	case len(r.SuspectNodes) > 0:
+		return textutil.JoinClauses(line, Clean(view.DescribeAwaitedNodes(r.SuspectNodes)), Clean(r.Why))
 	case r.Migration != "":
 		line += ", waiting for the running migration " + Clean(r.Migration)
 	case n == 0:

@@ -149,6 +149,9 @@ func pathColumnWidth(t apitype.TreeStatus) int {
 
 // printChildRow prints the path, status and node of a worker, and a note.
 func printChildRow(w io.Writer, ch apitype.ChildStatus, pathWidth int, s Style) {
+	if ch.Status == "running" && ch.Unreachable {
+		ch.Status, ch.Reason = "unknown", ShortStatus(ch)
+	}
 	line := fmt.Sprintf("  %-*s  %s", pathWidth, Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
 	if ch.Node != "" {
 		line += "  on " + Clean(ch.Node)
@@ -193,7 +196,7 @@ func Unsettled(t apitype.TreeStatus) string {
 
 func unsettledWorkers(t apitype.TreeStatus) []apitype.ChildStatus {
 	return slices.DeleteFunc(slices.Clone(t.Children), func(ch apitype.ChildStatus) bool {
-		return ch.Supervisor || !isUnready(ch) && slices.Contains([]string{"running", "finished", "scheduled"}, ch.Status)
+		return ch.Supervisor || !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]string{"running", "finished", "scheduled"}, ch.Status)
 	})
 }
 
@@ -217,6 +220,9 @@ var statusPhrases = map[string]string{"failed": "has failed", "backoff": "is wai
 
 // describeStatus says what state a child is in and why, such as "shop/web has failed: exit code 1".
 func describeStatus(ch apitype.ChildStatus) string {
+	if isUnconfirmed(ch) {
+		return Clean(ch.Path + " was running when last seen, but " + ShortStatus(ch))
+	}
 	if isUnready(ch) {
 		return Clean(ch.Path + " is not ready: " + ch.NotReady)
 	}

@@ -24,7 +24,7 @@ type settlingTree struct {
 	*Wait
 	began     time.Time
 	tree      apitype.TreeStatus
-	workers   map[string]apitype.ChildStatus // without scheduled jobs, whose runs come and go
+	workers   map[string]apitype.ChildStatus // without stand-ins and scheduled jobs, which come and go
 	lastNode  map[string]string              // where each worker last ran, according to the events
 	lastEpoch map[string]tree.Epoch          // the last run of each worker, according to the events
 	noticed   map[string]bool                // workers whose trouble was printed
@@ -54,7 +54,7 @@ func (t *settlingTree) updateStatus(now apitype.TreeStatus) {
 	t.updateNamedPools(now)
 	up, renewed := now.Status != "" && !isRolling(now.Rollout), false
 	for _, ch := range now.Children {
-		if ch.Supervisor || ch.Named || ch.Job != nil || waitsBehindCanary(now, ch) {
+		if ch.Supervisor || ch.Named || ch.StandIn || ch.Job != nil || waitsBehindCanary(now, ch) {
 			continue
 		}
 		workers[ch.Path] = ch
@@ -83,9 +83,15 @@ func waitsBehindCanary(t apitype.TreeStatus, ch apitype.ChildStatus) bool {
 // isUnready reports whether a child runs but fails its readiness check.
 func isUnready(ch apitype.ChildStatus) bool { return ch.Status == "running" && ch.NotReady != "" }
 
+// isUnconfirmed reports whether a child counts as running on a node that does not answer. A paused child does not matter,
+// because a change leaves it alone, and its node may be off for maintenance.
+func isUnconfirmed(ch apitype.ChildStatus) bool {
+	return ch.Status == "running" && ch.Unreachable && ch.Paused == nil
+}
+
 // isSteady reports whether a child is ready, or will stay as it is until somebody acts.
 func isSteady(ch apitype.ChildStatus) bool {
-	return !isUnready(ch) && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
+	return !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
 }
 
 // describeWhatIsMissing says what a tree that has not settled is waiting for. A log gets a line for each new text,
@@ -94,7 +100,7 @@ func (t *settlingTree) describeWhatIsMissing() string {
 	var left []string
 	for _, ch := range t.tree.Children {
 		if _, worker := t.workers[ch.Path]; worker && !isSteady(ch) {
-			left = append(left, fmt.Sprintf("%s (%s)", ch.Path, statusOrUnready(ch)))
+			left = append(left, fmt.Sprintf("%s (%s)", ch.Path, ShortStatus(ch)))
 		}
 	}
 	switch r, unrecovered := t.tree.Rollout, t.findUnrecovered(false); {
@@ -117,8 +123,12 @@ func (t *settlingTree) describeWhatIsMissing() string {
 	return fmt.Sprintf("%s to stay up for another %v", t.tree.Name, max(rest.Round(time.Second), time.Second))
 }
 
-func statusOrUnready(ch apitype.ChildStatus) string {
-	if isUnready(ch) {
+// ShortStatus describes in a few words a worker that a command waits for.
+func ShortStatus(ch apitype.ChildStatus) string {
+	switch {
+	case ch.Unreachable:
+		return "its node " + ch.Node + " does not answer"
+	case isUnready(ch):
 		return "not ready"
 	}
 	return ch.Status
@@ -148,7 +158,7 @@ func (t *settlingTree) recordEvent(e apitype.Event) {
 // Other changes are left out, so that they do not bury the reason of a failure.
 func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 	if r := now.Rollout; isRolling(r) {
-		if state := fmt.Sprint(r.Status, r.Done, r.Total, r.Migration); t.rollout != state {
+		if state := fmt.Sprint(r.Status, r.Done, r.Total, r.Migration, r.SuspectNodes); t.rollout != state {
 			t.rollout = state
 			withoutReason := *r
 			withoutReason.Why = ""
@@ -162,7 +172,7 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 	}
 	for _, ch := range now.Children {
 		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere
-		if inTrouble && !ch.Supervisor && !t.noticed[ch.Path] && len(t.noticed) < maxListedChildren {
+		if inTrouble && !ch.Supervisor && !ch.StandIn && !t.noticed[ch.Path] && len(t.noticed) < maxListedChildren {
 			t.noticed[ch.Path] = true
 			printChildRow(t.W, ch, pathColumnWidth(now), t.Style)
 		}

@@ -211,9 +211,9 @@ func describeChildState(ch apitype.ChildStatus) string {
 	ch.Says, ch.Reason = reportWithReadiness(ch), colors.RemoveFromReason(ch.Reason)
 	switch {
 	case ch.Extra && ch.Status == "running":
-		return textutil.JoinClauses(extraNote, describeChildReport(ch.Says))
+		return textutil.JoinClauses(DescribeExtra(ch), describeChildReport(ch.Says))
 	case ch.Extra:
-		return textutil.JoinClauses(extraNote, ch.Reason, describeChildReport(ch.Says))
+		return textutil.JoinClauses(DescribeExtra(ch), ch.Reason, describeChildReport(ch.Says))
 	case ch.Job != nil:
 		return describeJob(ch)
 	case ch.Paused != nil && ch.Status == "running" && ch.Turn == "waits":
@@ -221,13 +221,31 @@ func describeChildState(ch apitype.ChildStatus) string {
 	case ch.Paused != nil && ch.Status == "running":
 		return textutil.JoinClauses(describePause(ch.Paused), describeChildReport(ch.Says))
 	case ch.Status == "running":
-		return textutil.JoinClauses(describeUpdateTurn(ch), describeChildReport(ch.Says), describePortAddresses(ch))
+		return textutil.JoinClauses(describeUpdateTurn(ch), describePlannedWait(ch), describeChildReport(ch.Says), describePortAddresses(ch))
+	case ch.Status == "unknown":
+		return textutil.JoinClauses(ch.Reason, describeUpdateTurn(ch), describePlannedWait(ch), describeChildReport(ch.Says))
 	}
 	return textutil.JoinClauses(ch.Reason, describeChildReport(ch.Says))
 }
 
-// extraNote marks an instance that only runs while the other instances are replaced.
-const extraNote = "extra instance"
+// DescribeExtra says which kind of extra instance a worker is. It returns "" for other workers.
+func DescribeExtra(ch apitype.ChildStatus) string {
+	switch {
+	case ch.StandIn:
+		return "stand-in"
+	case ch.Extra:
+		return "extra instance"
+	}
+	return ""
+}
+
+// describePlannedWait says why the planned restart or move of a worker has not begun, or returns "".
+func describePlannedWait(ch apitype.ChildStatus) string {
+	if ch.Planned == "" || ch.WaitsFor == "" {
+		return ""
+	}
+	return "its restart or move waits: " + ch.WaitsFor
+}
 
 // reportWithReadiness returns what a child reports, or nil. If its node has not said that the child is not
 // ready, the result has the readiness from the cluster's state.

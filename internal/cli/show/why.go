@@ -31,6 +31,9 @@ func Why(w io.Writer, y apitype.Why, s Style) {
 	if y.StartOrder != "" {
 		fmt.Fprintln(w, Clean(y.StartOrder))
 	}
+	if y.StandIn != "" {
+		fmt.Fprintln(w, Clean(y.StandIn))
+	}
 	printChildRevision(w, y)
 	printChildPorts(w, y)
 	printChildMirrors(w, y.Mirrors)
@@ -99,7 +102,7 @@ func printChildState(w io.Writer, ch apitype.ChildStatus, s Style) {
 		fmt.Fprintf(w, ", for %s", a)
 	}
 	fmt.Fprintln(w)
-	if ch.Status == "unknown" || s.Person && releasedtext.HasSupervisorGivenUp(ch) {
+	if ch.Status == "unknown" || ch.Unreachable || s.Person && releasedtext.HasSupervisorGivenUp(ch) {
 		fmt.Fprintln(w, Clean(ch.Reason))
 	}
 	if says := reportWithReadiness(ch); says != nil {
@@ -126,7 +129,7 @@ func printChildState(w io.Writer, ch apitype.ChildStatus, s Style) {
 
 // printChildRevision prints the revision that a worker runs, with its image, command and folder if they are known.
 func printChildRevision(w io.Writer, y apitype.Why) {
-	if y.Child.Extra {
+	if y.Child.Extra && !y.Child.StandIn {
 		fmt.Fprintln(w, "it is an extra instance, which only runs while the other instances are replaced")
 	}
 	if y.Child.Revision > 0 {

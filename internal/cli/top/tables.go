@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -135,9 +136,7 @@ func (m *model) childCells(r *apitype.ChildRow) line {
 	case c.NotReady != "":
 		remark = "not ready: " + c.NotReady
 	}
-	if c.Extra {
-		remark = textutil.JoinClauses("extra instance", remark)
-	}
+	remark = textutil.JoinClauses(show.DescribeExtra(*c), remark)
 	if c.Turn == string(tree.TurnTries) {
 		remark = textutil.JoinClauses(remark, "being updated")
 	}

@@ -90,7 +90,7 @@ func (s *Server) chooseExecWorker(p *stateReader, rights access.Rights, path str
 	for _, w := range workers {
 		n, err := p.v.Node(w.Node)
 		hasProcess := w.PID != 0 && (w.Phase == tree.PhaseRunning || w.Phase == tree.PhaseStarting)
-		if rank := rankForExec(w); err == nil && n.State == fsm.NodeAlive && hasProcess && rank > bestRank {
+		if rank := rankForExec(w, p.reports.IsSuspect(n)); err == nil && n.State == fsm.NodeAlive && hasProcess && rank > bestRank {
 			best, node, bestRank = w, n, rank
 		}
 	}
@@ -103,15 +103,17 @@ func (s *Server) chooseExecWorker(p *stateReader, rights access.Rights, path str
 	return best, node, s.checkExecRights(rights, t, best.Path, "")
 }
 
-// rankForExec prefers instances that are ready, and among those the instances that an update will not remove.
-func rankForExec(worker tree.Status) int {
+// rankForExec prefers instances whose node answers, then those that are ready, and then those that are not extra.
+func rankForExec(worker tree.Status, isNodeSuspect bool) int {
 	switch {
-	case !isReadyForExec(worker):
+	case isNodeSuspect:
 		return 0
-	case worker.Extra:
+	case !isReadyForExec(worker):
 		return 1
+	case worker.Extra:
+		return 2
 	}
-	return 2
+	return 3
 }
 
 // notRunningForExecError explains why st has no process. worker is st itself, or its first instance.

@@ -130,22 +130,17 @@ func (s *Server) ClusterTime() time.Duration {
 	return now
 }
 
-// collectReports collects what this node knows in addition to the replicated state.
+// collectReports collects what this node knows in addition to the replicated state. It must not be called within a View.
 func (s *Server) collectReports(k *leaderlessState) view.Reports {
 	f := s.gatherFacts()
-	r := view.Reports{Leader: f.leader, NoLeader: f.leader == "", Undecided: f.halted, Differed: f.differed, Silent: make(map[string]bool)}
-	r.Profile = s.cfg.Self.Profile
-	r.Gossiping = f.gossiping
-	for id := range f.suspects {
-		r.Silent[id] = id != f.leader
-	}
-	for _, id := range s.cluster.Unheard() {
-		r.Silent[id] = true
-	}
+	f.leaderless = k
+	var r view.Reports
+	s.machineFor(k).View(func(v fsm.View) { r = f.livenessReports(v) })
+	r.NoLeader, r.Undecided, r.Differed = f.leader == "", f.halted, f.differed
+	r.Profile, r.Gossiping = s.cfg.Self.Profile, f.gossiping
 	for _, id := range sortedKeys(f.peers) {
 		if f.peers[id].Voter {
 			r.Voters = append(r.Voters, id)
-			r.Silent[id] = r.Silent[id] || k != nil && !k.Alive[id]
 		}
 	}
 	_, r.Age = s.cluster.Ages()

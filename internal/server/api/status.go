@@ -31,8 +31,9 @@ type nodeFacts struct {
 	term       uint64
 	now        time.Duration // cluster time
 	peers      map[string]RaftServer
-	suspects   map[string]string
-	gossiping  map[string]bool // the nodes that gossip considers alive
+	suspects   map[string]string // what gossip calls the nodes that it does not consider alive
+	unheard    []string          // the nodes that this node, as leader, has no contact with
+	gossiping  map[string]bool   // the nodes that gossip considers alive
 	checksum   apitype.Checksum
 	upgrade    *apitype.Upgrade
 	differed   map[string]string
@@ -49,7 +50,7 @@ func (s *Server) gatherFacts() nodeFacts {
 		f.peers[p.ID] = p
 	}
 	f.suspects, f.gossiping = s.node.Suspects(), s.listGossipingNodes()
-	f.differed = s.cluster.Differed()
+	f.unheard, f.differed = s.cluster.Unheard(), s.cluster.Differed()
 	if err := s.cluster.NoMajority(); err != nil {
 		f.halted = err.Error()
 	}
@@ -70,12 +71,35 @@ func (s *Server) listGossipingNodes() map[string]bool {
 	return alive
 }
 
+// livenessReports returns what view.Reports.IsSuspect needs.
+func (f *nodeFacts) livenessReports(v fsm.View) view.Reports {
+	r := view.Reports{Leader: f.leader, Silent: make(map[string]bool)}
+	for id := range f.suspects {
+		r.Silent[id] = true
+	}
+	for _, id := range f.unheard {
+		r.Silent[id] = true
+	}
+	if f.leaderless != nil {
+		for _, n := range v.Roster().All() {
+			r.Silent[n.ID] = r.Silent[n.ID] || f.isUnseenSinceStart(n)
+		}
+	}
+	return r
+}
+
+// isUnseenSinceStart reports whether there is no leader, and gossip has not seen a node since this node started.
+func (f *nodeFacts) isUnseenSinceStart(n *fsm.Node) bool {
+	return f.leaderless != nil && !f.leaderless.Alive[n.ID] && !n.Worker
+}
+
 // stateReader converts the replicated state into the types of the API.
 type stateReader struct {
 	nodeFacts
 	Asked
 	v          fsm.View
 	names      nodeNames
+	reports    view.Reports // see livenessReports
 	explained  int
 	planned    map[string][]tree.Planned // by path, for the trees that addPlanned has seen
 	volumeList volumestatus.List         // see volumes
@@ -95,7 +119,7 @@ func (s *Server) readStateFor(in Asked, use func(*stateReader)) (index uint64) {
 	f.leaderless = s.stateWithoutLeader(in)
 	p := &stateReader{nodeFacts: f, Asked: in}
 	s.machineFor(f.leaderless).View(func(v fsm.View) {
-		index, p.v, p.names = v.Index(), v, namesFor(v, in.tree)
+		index, p.v, p.names, p.reports = v.Index(), v, namesFor(v, in.tree), f.livenessReports(v)
 		use(p)
 	})
 	for _, complete := range p.afterUnlock {
@@ -171,19 +195,22 @@ func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 	if lacks := p.peers[n.ID].entriesBehind(); lacks > maxNormalLag {
 		st.Behind, st.Reason = lacks, textutil.JoinClauses(st.Reason, fmt.Sprintf("its log is %d entries behind", lacks))
 	}
-	word := p.suspects[n.ID]
-	if word == "" && p.leaderless != nil && !p.leaderless.Alive[n.ID] && !n.Worker {
-		word = "silent" // not seen since this node started
-	}
-	// A leader that answers is alive, whatever gossip reports.
-	if word != "" && !st.Leader {
-		word := "gossip calls it " + word
-		if n.Draining {
-			word += "; it is draining"
-		}
-		st.Status, st.Reason = "suspect", textutil.JoinClauses(word, st.Reason)
+	if p.reports.IsSuspect(n) {
+		st.Status, st.Reason = "suspect", textutil.JoinClauses(p.describeSuspicion(n), st.Reason)
 	}
 	return st
+}
+
+// describeSuspicion says who cannot reach a suspect node. It also mentions a drain, which the node's status no longer shows.
+func (p *stateReader) describeSuspicion(n *fsm.Node) string {
+	why := "it does not answer the leader"
+	if !n.Suspect && !slices.Contains(p.unheard, n.ID) {
+		why = "gossip calls it " + cmp.Or(p.suspects[n.ID], "silent")
+	}
+	if n.Draining {
+		why += "; it is draining"
+	}
+	return why
 }
 
 // addCircuitState adds the state of a node's circuit breaker to st, with the reason if it limits
@@ -329,7 +356,7 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
 		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
-		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra, Named: c.Named, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
+		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra, StandIn: c.StandIn, Named: c.Named, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
 	}
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wallTime(c.Since)
@@ -342,6 +369,7 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		st.Reason, st.SupervisorGaveUp = cmp.Or(why, st.Reason), why != ""
 	}
 	st.Reason = textutil.JoinClauses(st.Reason, cmp.Or(p.describeAfterWait(c), p.describeSiblingWait(c)), p.describeUnlockWait(c), p.describeQuarantineWait(c))
+	p.addUnreachable(&st, c)
 	p.addPlanned(&st, c)
 	st.WaitsFor = cmp.Or(st.WaitsFor, p.describeClientWait(c))
 	p.leaderless.correctLocalChild(&st, c)
@@ -361,6 +389,18 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		st.Reason += "waits for a node: " + p.names.replaceIDs(r.Why)
 	}
 	return st
+}
+
+// addUnreachable marks a worker that has orders on a node that is suspect or lost.
+func (p *stateReader) addUnreachable(st *apitype.ChildStatus, c tree.Status) {
+	n := p.v.Roster().Node(c.Node)
+	if n == nil || !slices.Contains([]tree.Phase{tree.PhaseBackoff, tree.PhaseStarting, tree.PhaseRunning, tree.PhaseStopping}, c.Phase) {
+		return
+	}
+	st.Unreachable = n.State != fsm.NodeAlive
+	if p.reports.IsSuspect(n) {
+		st.Unreachable, st.Reason = true, textutil.JoinClauses(st.Reason, "its node "+n.Name+" is suspect")
+	}
 }
 
 // describeQuarantineWait says that an exclusive worker waits for the leases from before a restore or a recovery, or returns "".
@@ -450,6 +490,7 @@ func (p *stateReader) explainChildState(path string) (apitype.Why, error) {
 	}
 	w.HeldUpBy = p.hideOtherTrees(p.v.HeldUpBy(path))
 	_, w.StartOrder = t.AwaitedSibling(path)
+	w.StandIn = p.names.replaceIDs(view.DescribeStandIn(p.v, path))
 	if wait := p.describeVolumeWait(st); wait != "" {
 		w.Waiting = &apitype.Waiting{Why: wait, Refusals: []apitype.Refusal{}}
 	}

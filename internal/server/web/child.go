@@ -45,7 +45,13 @@ func (p *page) describeWorker(h *head, t *core.Tree, c core.Outline) {
 	case c.Phase == tree.PhaseStarting:
 		p.afterView = append(p.afterView, func(ctx context.Context, f *frame) { f.addWhyStarting(ctx, h, c.Path) })
 	}
-	if c.Extra {
+	if p.isSuspect(p.v.Where()[c.Path]) {
+		h.Lines = append(h.Lines, "Its node is suspect: it does not answer, but is not lost yet.")
+	}
+	if standIn := view.DescribeStandIn(p.v, c.Path); standIn != "" {
+		h.Lines = append(h.Lines, p.capitalizeUnlessName(withFullStop(p.sentenceForViewer(standIn))))
+	}
+	if c.Extra && !c.StandIn {
 		h.Lines = append(h.Lines, "It is an extra instance, which only runs while the other instances are replaced.")
 	}
 	if secret := t.LacksSecret(c.Path); secret != "" {

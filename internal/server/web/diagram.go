@@ -145,7 +145,9 @@ func (p *page) boxOf(t *core.Tree, child core.Inspected) box {
 		if program := child.Spec().Program; program != nil && program.Container != nil {
 			b.Image, _, _ = strings.Cut(path.Base(strings.TrimPrefix(program.Container.Image, "docker-daemon:")), "@")
 		}
-		if c.Extra {
+		if c.StandIn {
+			b.State = "stand-in, " + b.State
+		} else if c.Extra {
 			b.State = "extra, " + b.State
 		}
 		if child.Pool() != c.Path {

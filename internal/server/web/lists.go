@@ -73,7 +73,7 @@ type treeRow struct {
 // workerCounts counts the workers that are running, that should run, that are down, and all workers.
 type workerCounts struct{ Up, Wanted, Down, All int }
 
-func (n *workerCounts) countWorker(t *core.Tree, c core.Inspected, isNodeLost bool) {
+func (n *workerCounts) countWorker(t *core.Tree, c core.Inspected, isUnreachable bool) {
 	if !c.Worker() || t.IsExtra(c) {
 		return
 	}
@@ -81,7 +81,7 @@ func (n *workerCounts) countWorker(t *core.Tree, c core.Inspected, isNodeLost bo
 	if c.Wanted() {
 		n.Wanted++
 	}
-	if c.Phase() == tree.PhaseRunning && !isNodeLost {
+	if c.Phase() == tree.PhaseRunning && !isUnreachable {
 		n.Up++
 	} else if isDown(c.Phase()) {
 		n.Down++
@@ -90,7 +90,7 @@ func (n *workerCounts) countWorker(t *core.Tree, c core.Inspected, isNodeLost bo
 
 func (p *page) countWorkers(t *core.Tree, top core.Inspected) (n workerCounts) {
 	for c := range top.All() {
-		n.countWorker(t, c, p.isLost(c.Node()))
+		n.countWorker(t, c, p.isUnreachable(c.Node()))
 	}
 	return n
 }

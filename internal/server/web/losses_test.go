@@ -62,3 +62,15 @@ func TestCrashesAreCountedOnlyForTheTimeWhoseEventsAreKept(t *testing.T) {
 	c.Pass(time.Hour)
 	fetch(t, c.Serve(webtest.Operator)+"/ui/", nil).says(http.StatusOK, "no crashes in the last hour")
 }
+
+func TestSuspectNodeAndStandIn(t *testing.T) {
+	const file = "edition: 2\nname: site\nchildren: [{id: web, run: v1, replicas: 1, nodes: [n2], ports: {http: 8080}}]\n"
+	c := webtest.NewWithProfile(t, "patient", []spec.Fault{{At: 2 * time.Minute, Node: "n2"}}, file)
+	c.Pass(time.Minute + 5*time.Second)
+	c.Apply(strings.Replace(file, "v1", "v2", 1))
+	base := c.Serve(webtest.Operator)
+	fetch(t, base+"/ui/n/n2", nil).says(http.StatusOK, "n2 is suspect")
+	fetch(t, base+"/ui/t/site", nil).says(http.StatusOK, "runs 0 of 1", "its node is suspect", "stand-in", "waits until the suspect node n2 answers")
+	fetch(t, base+"/ui/c/site/web/1", nil).says(http.StatusOK, "was last seen on n2", "Its node is suspect", "site/web/2 stands in for it on n")
+	fetch(t, base+"/ui/c/site/web/2", nil).says(http.StatusOK, "It is a stand-in", "!are replaced")
+}

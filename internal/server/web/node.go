@@ -62,8 +62,8 @@ func (p *page) nodeRow(n *fsm.Node) nodeRow {
 		row.Shape, row.State, row.Away = shapeStopped, "has left", true
 	case n.State == fsm.NodeDown:
 		row.Shape, row.State, row.Away, row.Since = shapeWatch, "is unreachable", true, p.formatTime(p.wallTime(n.Since))
-	case p.moment.Reports.Silent[n.ID]:
-		row.Shape, row.State, row.Away = shapeWatch, "is unreachable", true
+	case p.isSuspect(n.ID):
+		row.Shape, row.State, row.Away = shapeWatch, "is suspect", true
 	case n.Draining || n.Stopping:
 		row.Shape, row.State = shapeStopped, "is drained"
 	case n.Paused != nil:

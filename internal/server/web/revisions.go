@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/status/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor/core"
@@ -42,7 +43,8 @@ func (p *page) describeUpdate(t *core.Tree) *updateProgress {
 		return nil
 	}
 	u := &updateProgress{Shape: shapeStarting, Done: r.Done, Total: r.Total, Percent: percentOf(float64(r.Done), float64(r.Total))}
-	u.Why = p.capitalizeUnlessName(withFullStop(p.sentenceForViewer(r.Why)))
+	why := textutil.JoinClauses(p.sentenceForViewer(r.Why), view.DescribeAwaitedNodes(p.moment.Reports.NodesAwaitedByUpdate(p.v, t)))
+	u.Why = p.capitalizeUnlessName(withFullStop(why))
 	target := fmt.Sprint("revision ", t.Version())
 	if r.OnlySecrets {
 		target = "new secrets"

@@ -134,9 +134,11 @@ func (p *page) isLost(nodeID string) bool {
 	return n != nil && n.State != fsm.NodeAlive
 }
 
-func (p *page) isUnreachable(nodeID string) bool {
-	return p.moment.Reports.Silent[nodeID] || p.isLost(nodeID)
+func (p *page) isSuspect(nodeID string) bool {
+	return p.moment.Reports.IsSuspect(p.v.Roster().Node(nodeID))
 }
+
+func (p *page) isUnreachable(nodeID string) bool { return p.isSuspect(nodeID) || p.isLost(nodeID) }
 
 // describeState returns the state of a child in one or two words.
 func (p *page) describeState(st tree.Status) string {
@@ -253,6 +255,10 @@ func (p *page) childRow(path string, explained *int) childRow {
 		row.Note = strings.TrimPrefix(p.sentenceForViewer(reason), path+" ")
 	}
 	switch {
+	case p.isSuspect(p.v.Where()[path]):
+		row.Note = "its node is suspect"
+	case c.StandIn:
+		row.Note = "stand-in"
 	case u != nil && u.Waiting != "":
 		row.Note = u.Waiting
 	case waitsForEarlierChildren(c):

@@ -48,8 +48,14 @@ type Cluster struct {
 // New returns a cluster in which trees have run for a minute.
 func New(t testing.TB, faults []spec.Fault, files ...string) *Cluster {
 	t.Helper()
+	return NewWithProfile(t, "wan", faults, files...)
+}
+
+// NewWithProfile is like New, with the times of a profile.
+func NewWithProfile(t testing.TB, profile string, faults []spec.Fault, files ...string) *Cluster {
+	t.Helper()
 	c := &Cluster{t: t, output: make(map[string][]web.LogLine)}
-	cfg := simulate.Config{Nodes: 3, For: simulate.MaxFor, Profile: "wan", Typical: true, Start: start, Faults: faults}
+	cfg := simulate.Config{Nodes: 3, For: simulate.MaxFor, Profile: profile, Typical: true, Start: start, Faults: faults}
 	for _, file := range files {
 		cfg.Trees = append(cfg.Trees, *c.parse(file))
 	}

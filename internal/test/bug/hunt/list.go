@@ -217,6 +217,7 @@ var bugs = []bug{
 	{name: "update-before-migration", promise: "P24", what: "the previous migration counts as the migration of a new revision", pkg: "supervisor/core", test: "TestScripts", says: "FAIL: TestScripts/level4_start"},
 	{name: "failed-change-escalates", promise: "P24", what: "crashes with a broken change count, and stop the other instances", pkg: "internal/cli/simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "unready-child-not-listed", promise: "P25", what: "no problem lists a child that does not answer", pkg: "internal/cli/simulate", test: "TestPairs", says: "P25: ", budget: time.Minute},
+	{name: "suspicion-not-listed", promise: "P25", what: "a follower says All right while the leader suspects a node", pkg: "internal/server/api", test: "TestSuspicionInTheLog", says: "the overview is"},
 	{name: "hung-child-not-reported", promise: "P25", what: "a child that has failed its liveness check is ready until it exits", pkg: "jepsen-lite", test: "TestHangRun", says: "was hung or missing", env: []string{"SELFWARE_TEST_ALL=1"}, budget: 6 * time.Minute},
 	{name: "retry-ignores-starts-after", promise: "P5", what: "a child waits for its retry although the child that it starts after is up again", pkg: "internal/cli/simulate", test: "TestPairs", says: "P5: ", budget: time.Minute},
 	{name: "node-not-protected", promise: "P26", what: "the keeper and the agent have no precedence over the children", pkg: "jepsen-lite", test: "TestLoadRun", says: "undisturbed   P26      NOT VALID", budget: 10 * time.Minute},
