@@ -8,6 +8,7 @@ import (
 type Explanation struct {
 	Profile  string      `json:"profile" enum:"lan,fast,wan,cloud,patient"`
 	Children []Explained `json:"children"`
+	Note     string      `json:"note,omitempty" doc:"How the downtimes differ if many nodes fail together"`
 }
 
 // Explained is the explanation for one worker. Gaps lists the faults in the same order for all workers.
@@ -15,6 +16,7 @@ type Explained struct {
 	Path      string `json:"path"`
 	Exclusive bool   `json:"exclusive"`
 	By        string `json:"by,omitempty" doc:"The child, supervisor or tree that makes it exclusive"`
+	StandIn   bool   `json:"stand_in,omitempty" doc:"A stand-in ends its downtime after the loss of a node, unless another instance serves"`
 	Note      string `json:"note,omitempty"`
 	Gaps      []Gap  `json:"gaps"`
 	// Clients has an entry for each of its ports.

@@ -21,8 +21,8 @@ const (
 // Faults lists all faults, in the order in which they are shown.
 var Faults = []Fault{NodeLost, LeaderLost, AgentKilled, DiskHangs, Partition}
 
-// Gap is the longest downtime of a child because of a fault, as long as a majority of the voters is
-// healthy. It does not include the time that the program itself takes to start or stop.
+// Gap is the longest downtime of a child because of a fault, as long as a majority of the voters is healthy and the brake is
+// off (see BrakeNote). It does not include the time that the program itself takes to start or stop.
 type Gap struct {
 	Fault Fault
 	Terms []Term // Length is their sum, or 0 if there are none
@@ -49,11 +49,27 @@ func GapsOf(profile string, exclusive bool) ([]Gap, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := worstCase{t: TimesOf(p), detect: gossip.Timing(p).Detect, trip: roundTrip(p)}
 	if exclusive {
-		return w.exclusiveGaps(), nil
+		return newWorstCase(p).exclusiveGaps(), nil
 	}
-	return w.nonExclusiveGaps(), nil
+	return newWorstCase(p).nonExclusiveGaps(), nil
+}
+
+// GapsWithStandIn is like GapsOf, for a child that gets a stand-in. It returns nil if the profile has no stand-ins, or if
+// there is no such profile.
+func GapsWithStandIn(profile string) []Gap {
+	p, err := gossip.ParseProfile(profile)
+	if err != nil || TimesOf(p).Suspect == 0 {
+		return nil
+	}
+	return newWorstCase(p).standInGaps()
+}
+
+// BrakeNote returns a sentence that says how the downtimes differ while the brake is on.
+func BrakeNote(profile string) string {
+	p, _ := gossip.ParseProfile(profile) // TimesOf accepts any profile
+	return fmt.Sprintf("If more than a third of the nodes, and at least two, become unreachable together, "+
+		"their children that are not exclusive start elsewhere only after %v of silence.", TimesOf(p).Unreachable)
 }
 
 // WorkerNote returns a sentence that says how the downtimes differ on a worker node.
@@ -77,6 +93,10 @@ func roundTrip(p gossip.Profile) time.Duration {
 type worstCase struct {
 	t            Times
 	detect, trip time.Duration
+}
+
+func newWorstCase(p gossip.Profile) worstCase {
+	return worstCase{t: TimesOf(p), detect: gossip.Timing(p).Detect, trip: roundTrip(p)}
 }
 
 func (w worstCase) detectionTerm() Term {
@@ -141,6 +161,28 @@ func (w worstCase) nonExclusiveGaps() []Gap {
 		{DiskHangs, nil, "the keeper has kept the child; it may run twice until the agent is back"},
 		{Partition, nil, "it runs on there, and may run twice until the partition heals"},
 	}
+}
+
+// standInGaps computes the times until a stand-in starts. It needs no verdict of gossip. A new leader counts the election as
+// silence of the previous leader, and so the longer of the two times applies.
+func (w worstCase) standInGaps() []Gap {
+	silence := []Term{{w.t.Suspect, "until the node is suspect"}}
+	elected := concatTerms(w.electionTerms(), []Term{{w.t.Grace, "for a session with the new leader"}})
+	if (Gap{Terms: elected}).Length() < w.t.Suspect {
+		elected = silence
+	}
+	reaction := []Term{{w.t.Tick, "until the leader looks again"}, {3 * w.trip, "three log entries"}}
+	gaps := w.nonExclusiveGaps()
+	for i, g := range gaps {
+		without := fmt.Sprintf("%v if the stand-in has no room, or needs a child that runs only on the same node", g.Length())
+		switch g.Fault {
+		case NodeLost:
+			gaps[i] = Gap{g.Fault, concatTerms(silence, reaction), without}
+		case LeaderLost:
+			gaps[i] = Gap{g.Fault, concatTerms(elected, reaction), without}
+		}
+	}
+	return gaps
 }
 
 func concatTerms(parts ...[]Term) (terms []Term) {

@@ -10,7 +10,7 @@ import (
 )
 
 // Explanation prints how long each fault can keep each child from running. The calculation follows, once
-// for exclusive children and once for the others.
+// for each kind of child.
 func Explanation(w io.Writer, e apitype.Explanation, s Style) {
 	if len(e.Children) == 0 {
 		fmt.Fprintln(w, "there are no children to explain")
@@ -32,11 +32,15 @@ func Explanation(w io.Writer, e apitype.Explanation, s Style) {
 	t.print(w, "")
 	printClientWaits(w, e, s)
 	for _, kind := range []struct {
-		exclusive bool
-		head      string
-	}{{true, "exclusive children (at most one process in the whole cluster)"}, {false, "other children (two processes may run for a short time)"}} {
+		exclusive, standIn bool
+		head               string
+	}{
+		{true, false, "exclusive children (at most one process in the whole cluster)"},
+		{false, true, "children with a stand-in (the time until an instance serves again)"},
+		{false, false, "other children (two processes may run for a short time)"},
+	} {
 		for _, ch := range e.Children {
-			if ch.Exclusive == kind.exclusive {
+			if ch.Exclusive == kind.exclusive && ch.StandIn == kind.standIn {
 				fmt.Fprintf(w, "\n%s\n", s.colorize(bold, kind.head))
 				printDowntimeTerms(w, ch.Gaps, s)
 				break
@@ -44,6 +48,9 @@ func Explanation(w io.Writer, e apitype.Explanation, s Style) {
 		}
 	}
 	fmt.Fprintln(w, "\nAdd the time that the program itself needs to start.")
+	if e.Note != "" {
+		fmt.Fprintln(w, Clean(e.Note))
+	}
 }
 
 func formatExclusive(ch apitype.Explained) string {

@@ -46,6 +46,9 @@ func printAssumptions(w io.Writer, r simulate.Report) {
 		a.Profile, a.Delays, a.Entry, a.Election, a.Silence)
 	fmt.Fprintf(w, "(which takes %v)\nexclusive children stop %v after their node last renewed its lease, and start elsewhere %v after that renewal\n",
 		a.Detect, a.Soft, a.Lease)
+	if a.Suspect > 0 {
+		fmt.Fprintf(w, "an unreachable node is suspect after %v, and its children may get stand-ins\n", a.Suspect)
+	}
 }
 
 // hiddenVerdicts are the decisions that the timeline leaves out, because they follow from others.
@@ -97,6 +100,9 @@ func formatSummaryNotes(one simulate.Summary) string {
 	}
 	if one.Twice > 0 {
 		notes = append(notes, fmt.Sprintf("two processes ran at once for %s", formatElapsed(one.Twice)))
+	}
+	if one.StandIn > 0 {
+		notes = append(notes, "a stand-in ran for "+formatElapsed(one.StandIn))
 	}
 	if one.Why != "" {
 		notes = append(notes, one.Why)

@@ -14,9 +14,6 @@ import (
 // This file simulates clients. On each node, one client connects to each port at every moment, beginning
 // when the port first serves a connection.
 
-// relayGiveUpTime is how long a relay may take to give up on an instance whose node does not answer.
-const relayGiveUpTime = 5 * time.Second
-
 // PortSummary says what the clients of a port have seen.
 type PortSummary struct {
 	Port string        `json:"port"` // PATH:NAME
@@ -141,7 +138,7 @@ func (w *world) updateRoutes(v fsm.View) {
 }
 
 // connectionOutcome simulates a connection from a node. It assumes the worst case, in which the relay
-// tries an unreachable instance first.
+// tries an unreachable instance first. Once its ping has failed, the waiting clients go to another instance, such as a stand-in.
 func (w *world) connectionOutcome(from *host, r *route) outcome {
 	if r == nil {
 		return none
@@ -155,7 +152,7 @@ func (w *world) connectionOutcome(from *host, r *route) outcome {
 			continue
 		}
 		since, silent := w.unreachableSince[orderedPair(from, b.host)]
-		if silent && w.now < since+relayGiveUpTime {
+		if silent && w.now < since+profiles.DetourTime {
 			return held
 		}
 		if p := b.host.procs[b.Path]; !silent && p != nil && p.epoch >= b.Epoch {

@@ -107,6 +107,7 @@ type Assumed struct {
 	Delays   string        `json:"delays"` // worst or typical
 	Voters   int           `json:"voters"`
 	Entry    time.Duration `json:"entry"`
+	Suspect  time.Duration `json:"suspect,omitempty"` // 0 if the profile has no suspicion
 	Silence  time.Duration `json:"silence"`
 	Detect   time.Duration `json:"detect"`
 	Election time.Duration `json:"election"`
@@ -118,7 +119,7 @@ func (c Config) assumedTimes() Assumed {
 	p, _ := gossip.ParseProfile(c.Profile) // Validate has checked the profile
 	t, d := decide.TimesOf(p), decide.DelaysOf(p, c.Typical)
 	a := Assumed{
-		Profile: string(p), Delays: "worst", Voters: decide.VotersOf(c.Nodes), Entry: d.Trip, Silence: t.Silence,
+		Profile: string(p), Delays: "worst", Voters: decide.VotersOf(c.Nodes), Entry: d.Trip, Suspect: t.Suspect, Silence: t.Silence,
 		Detect: d.Detect, Election: d.Election.Round(time.Millisecond), Soft: t.Soft, Lease: t.W(),
 	}
 	if c.Typical {

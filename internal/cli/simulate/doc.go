@@ -43,8 +43,8 @@
 // # Guarantees
 //
 // The same Config gives the same Report, byte for byte. The gaps of a child add up to its downtime: the
-// time after its first start in which none of its processes ran. The extra instance of
-// `order: start_first` has no gaps, because it is meant to go away.
+// time after its first start in which none of its processes ran, and no stand-in for it. An extra instance
+// has no gaps, because it is meant to go away.
 //
 // Errors say what to do instead. There are errors for a path that does not exist, for too many children
 // to explain at once, and for a plan that continues after the end of the simulation. A child is reported
@@ -55,6 +55,6 @@
 // random trees and plans. Every schedule ends, and uses exactly the restart limits in the file. The gaps
 // and runs of a child cover its whole time. No exclusive child runs twice at the same time. A plan that
 // was written and read again gives the same report. With the worst delays, no gap is longer than
-// decide.GapsOf allows. TestPairs uses the simulation to check that planned operations cause no outage
-// (P24), and that the list of problems is true (P25).
+// decide.GapsOf allows, except as decide.BrakeNote says. TestPairs uses the simulation to check that planned
+// operations cause no outage (P24), and that the list of problems is true (P25).
 package simulate

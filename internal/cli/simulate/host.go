@@ -40,7 +40,8 @@ type process struct {
 	epoch     tree.Epoch
 	exclusive bool
 	job       bool
-	extra     bool // it was started as the extra instance of `order: start_first`
+	extra     bool // it was started as an extra instance
+	standIn   bool // it was started as a stand-in, which is an extra instance too
 	// killDelay, if set, is how long the process ignores an order to stop.
 	killDelay time.Duration
 }
@@ -201,7 +202,8 @@ func (h *host) startIfStillOrdered(o tree.Order) {
 }
 
 func (h *host) startProcess(o tree.Order) {
-	p := &process{path: o.Path, epoch: o.Epoch, exclusive: o.Exclusive, extra: h.w.isExtraInstance(o.Path)}
+	status := h.w.statusOf(o.Path)
+	p := &process{path: o.Path, epoch: o.Epoch, exclusive: o.Exclusive, extra: status.Extra, standIn: status.StandIn}
 	h.procs[o.Path] = p
 	h.w.clientsStale = true
 	h.w.ledger.recordStart(h.w.now, h, p)

@@ -1,7 +1,7 @@
 package simulate
 
 import (
-	"maps"
+	"path"
 	"slices"
 	"time"
 
@@ -17,10 +17,12 @@ type Life struct {
 	From  time.Duration `json:"from"`
 	To    time.Duration `json:"to"`
 	Open  bool          `json:"open,omitempty"`
+	// StandIn is true if the process was started as a stand-in for the other instances of its child.
+	StandIn bool `json:"stand_in,omitempty"`
 }
 
-// Gap is a downtime of a child: a period after its first start in which none of its processes ran. Open
-// is true if the gap lasted until the end of the simulation.
+// Gap is a downtime of a child: a period after its first start in which none of its processes ran, and no stand-in for it.
+// Open is true if the gap lasted until the end of the simulation.
 type Gap struct {
 	Path string `json:"path"`
 	// Fault is the number of the fault that caused the gap, counted from 1, or 0 if no fault caused it.
@@ -40,8 +42,9 @@ type ledger struct {
 	lifeIndex    map[*process]int // index in lives
 	running      map[string]int
 	gaps         []Gap
-	openGap      map[string]int  // path -> index of its current gap
-	regular      map[string]bool // paths that have run other than as an extra instance
+	openGap      map[string]int   // path -> index of its current gap
+	regular      map[string]bool  // paths that have run other than as an extra instance
+	standIns     map[string][]int // path of a child with instances -> indexes in lives
 	overlapTotal map[string]time.Duration
 	overlapSince map[string]time.Duration // path -> since when more than one process has been running
 }
@@ -50,13 +53,16 @@ func newLedger() *ledger {
 	return &ledger{
 		lifeIndex: make(map[*process]int), running: make(map[string]int), openGap: make(map[string]int),
 		overlapTotal: make(map[string]time.Duration), overlapSince: make(map[string]time.Duration),
-		regular: make(map[string]bool),
+		regular: make(map[string]bool), standIns: make(map[string][]int),
 	}
 }
 
 func (b *ledger) recordStart(now time.Duration, h *host, p *process) {
 	b.lifeIndex[p] = len(b.lives)
-	b.lives = append(b.lives, Life{Path: p.path, Node: h.id, Epoch: p.epoch, From: now})
+	b.lives = append(b.lives, Life{Path: p.path, Node: h.id, Epoch: p.epoch, From: now, StandIn: p.standIn})
+	if p.standIn {
+		b.standIns[path.Dir(p.path)] = append(b.standIns[path.Dir(p.path)], b.lifeIndex[p])
+	}
 	if !p.extra {
 		b.regular[p.path] = true
 	}
@@ -88,8 +94,8 @@ func (b *ledger) recordExit(now time.Duration, p *process, fault int) {
 	}
 }
 
-// finalize ends the lives and gaps that are still open. It also removes gaps of length 0, where a
-// process exits at the moment when the next process starts.
+// finalize ends the lives and gaps that are still open. It removes from the gaps the times in which a stand-in ran. It
+// also removes gaps of length 0, where a process exits at the moment when the next process starts.
 func (b *ledger) finalize(now time.Duration) {
 	for _, i := range b.lifeIndex { // order-free: each by itself
 		b.lives[i].To, b.lives[i].Open = now, true
@@ -97,8 +103,35 @@ func (b *ledger) finalize(now time.Duration) {
 	for _, i := range b.openGap { // order-free: each by itself
 		b.gaps[i].To, b.gaps[i].Open = now, true
 	}
-	for _, path := range slices.Collect(maps.Keys(b.overlapSince)) { // order-free: sums of their own
-		b.overlapTotal[path] += now - b.overlapSince[path]
+	for worker, since := range b.overlapSince { // order-free: sums of their own
+		b.overlapTotal[worker] += now - since
 	}
-	b.gaps = slices.DeleteFunc(b.gaps, func(g Gap) bool { return g.To == g.From })
+	var parts []Gap
+	for _, g := range b.gaps {
+		parts = append(parts, g.without(b.standInsFor(g.Path))...)
+	}
+	b.gaps = slices.DeleteFunc(parts, func(g Gap) bool { return g.To == g.From })
+}
+
+// standInsFor returns the runs of the stand-ins for an instance, in start order.
+func (b *ledger) standInsFor(instance string) (lives []Life) {
+	if !b.regular[instance] {
+		return nil
+	}
+	for _, i := range b.standIns[path.Dir(instance)] {
+		lives = append(lives, b.lives[i])
+	}
+	return lives
+}
+
+// without returns the parts of g in which none of the lives ran. The lives must be in start order.
+func (g Gap) without(lives []Life) (parts []Gap) {
+	for _, l := range lives {
+		if l.To <= g.From || l.From >= g.To {
+			continue
+		}
+		parts = append(parts, Gap{Path: g.Path, Fault: g.Fault, From: g.From, To: max(g.From, l.From)})
+		g.From = min(l.To, g.To)
+	}
+	return append(parts, g)
 }

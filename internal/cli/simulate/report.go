@@ -64,6 +64,8 @@ type Summary struct {
 	Why string `json:"why,omitempty"`
 	// Twice is how long more than one process of the child ran at the same time.
 	Twice time.Duration `json:"twice,omitempty"`
+	// StandIn is how long stand-ins ran for the child.
+	StandIn time.Duration `json:"stand_in,omitempty"`
 	// Job is set for a job, which has no gaps.
 	Job *JobSummary `json:"job,omitempty"`
 	// For a fault: its number, from 1, and how many children had a gap because of it. Number 0
@@ -122,6 +124,9 @@ func (w *world) finishReport() Report {
 			s := summarizeGaps(r.Gaps, func(g Gap) bool { return g.Path == path })
 			s.Path = path
 			s.Twice = w.ledger.overlapTotal[path]
+			for _, l := range w.ledger.standInsFor(path) {
+				s.StandIn += l.To - l.From
+			}
 			s.Job = w.jobSummary(v, path)
 			if t := v.Tree(tree.TreeName(path)); t != nil {
 				st, _ := t.Child(path)
@@ -167,15 +172,14 @@ func (w *world) allWorkerPaths(v fsm.View) (paths []string) {
 	return paths
 }
 
-// isExtraInstance reports whether path is the extra instance that serves while other instances are replaced.
-func (w *world) isExtraInstance(path string) (extra bool) {
+// statusOf returns the status of a child, or the zero value if there is no such child.
+func (w *world) statusOf(path string) (status tree.Status) {
 	w.machine.View(func(v fsm.View) {
 		if t := v.Tree(tree.TreeName(path)); t != nil {
-			st, _ := t.Child(path)
-			extra = st.Extra
+			status, _ = t.Child(path)
 		}
 	})
-	return extra
+	return status
 }
 
 func summarizeGaps(gaps []Gap, include func(Gap) bool) (s Summary) {

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/decide/profiles"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -159,7 +160,7 @@ func (w *world) secretNames() (names []string) {
 	return slices.DeleteFunc(slices.Compact(names), tree.IsEncryptedName)
 }
 
-// newApplyCommand returns the command that applies a spec, with stand-ins for the encrypted values that it names.
+// newApplyCommand returns the command that applies a spec, with placeholders for the encrypted values that it names.
 func newApplyCommand(spec *tree.Spec, by string) fsm.Command {
 	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: spec, By: by}
 	spec.EachProgram(func(_ string, p *tree.Program) {
@@ -382,7 +383,7 @@ func (w *world) drainNode(fault int, node string, duration time.Duration) {
 // each other.
 func (w *world) updateConnectivity(fault int) {
 	w.clientsStale = true
-	w.scheduleAfter(relayGiveUpTime, func() { w.clientsStale = true })
+	w.scheduleAfter(profiles.DetourTime, func() { w.clientsStale = true })
 	for k, a := range w.hosts {
 		for _, b := range w.hosts[k+1:] {
 			p := orderedPair(a, b)

@@ -24,6 +24,10 @@ func Hold(t decide.Times) time.Duration {
 	return long
 }
 
+// DetourTime is how long a relay may take to give up on a node that does not answer: 2 s for the answer to a new connection, and
+// 0.4 s for a ping. Its clients wait for that long even if another instance serves.
+const DetourTime = 2400 * time.Millisecond
+
 // InheritedSilence returns how much of the time without a leader counts as the silence of the previous leader. It always
 // leaves that node time to open a session. If the time was longer than an election, the fault was not only that node's, and
 // nothing counts.

@@ -13,76 +13,89 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/decide/profiles"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
 // Explain computes the downtimes of the workers at and below a path in a tree, using the timings of a
 // profile. It fails if there is no such profile.
 func Explain(profile string, s tree.Spec, under string) (apitype.Explanation, error) {
-	e := explainer{under: under, profile: profile, addresses: s.Addresses()}
-	for _, exclusive := range []bool{false, true} {
-		gaps, err := decide.GapsOf(profile, exclusive)
-		if err != nil {
-			return apitype.Explanation{}, err
-		}
-		for _, g := range gaps {
-			e.gaps[boolToInt(exclusive)] = append(e.gaps[boolToInt(exclusive)], gapOf(g))
-		}
+	ordinary, err := decide.GapsOf(profile, false)
+	if err != nil {
+		return apitype.Explanation{}, err
 	}
-	by := ""
+	exclusive, err := decide.GapsOf(profile, true)
+	if err != nil {
+		return apitype.Explanation{}, err
+	}
+	e := explainer{
+		file: &s, under: under, profile: profile, addresses: s.Addresses(),
+		ordinaryGaps: convertGaps(ordinary), exclusiveGaps: convertGaps(exclusive), standInGaps: convertGaps(decide.GapsWithStandIn(profile)),
+	}
+	root := supervisor{path: s.Name, strategy: s.Strategy, update: s.Update}
 	if s.Exclusive {
-		by = s.Name
+		root.exclusiveBy = s.Name
 	}
-	e.explainChildren(s.Name, by, s.Strategy, s.Expand().Children)
+	e.explainChildren(root, s.Expand().Children)
 	if len(s.After) > 0 {
 		for i := range e.found {
 			e.found[i].Note = textutil.JoinClauses(e.found[i].Note, "also stops with what its tree comes after ("+strings.Join(s.After, ", ")+"), and starts after it")
 		}
 	}
-	return apitype.Explanation{Profile: profile, Children: e.found}, nil
+	return apitype.Explanation{Profile: profile, Children: e.found, Note: decide.BrakeNote(profile)}, nil
 }
 
-func boolToInt(b bool) int {
-	if b {
-		return 1
+func convertGaps(gaps []decide.Gap) (all []apitype.Gap) {
+	for _, g := range gaps {
+		out := apitype.Gap{Fault: string(g.Fault), Longest: g.Length(), Note: g.Note}
+		for _, t := range g.Terms {
+			out.Terms = append(out.Terms, apitype.GapTerm(t))
+		}
+		all = append(all, out)
 	}
-	return 0
-}
-
-func gapOf(g decide.Gap) apitype.Gap {
-	out := apitype.Gap{Fault: string(g.Fault), Longest: g.Length(), Note: g.Note}
-	for _, t := range g.Terms {
-		out.Terms = append(out.Terms, apitype.GapTerm(t))
-	}
-	return out
+	return all
 }
 
 // explainer visits the workers of a tree.
 type explainer struct {
+	file           *tree.Spec
 	under, profile string
-	gaps           [2][]apitype.Gap // [0] of ordinary children, [1] of exclusive ones
 	addresses      []tree.Address
 	found          []apitype.Explained
+
+	ordinaryGaps, exclusiveGaps []apitype.Gap
+	standInGaps                 []apitype.Gap // nil if the profile has no stand-ins
 }
 
-// explainChildren explains the children of a supervisor. exclusiveBy is the ancestor that makes them
-// exclusive, if any.
-func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.Strategy, children []tree.ChildSpec) {
-	held := strategy != tree.OneForOne && exclusiveBy == "" && slices.ContainsFunc(children, anyExclusive)
+// supervisor is what the children of a supervisor inherit.
+type supervisor struct {
+	path        string
+	spec        *tree.ChildSpec // nil for the root
+	strategy    tree.Strategy
+	update      *tree.UpdatePolicy // the nearest policy, or nil
+	exclusiveBy string             // the path of the ancestor that makes the children exclusive, or ""
+}
+
+// explainChildren explains the children of a supervisor.
+func (e *explainer) explainChildren(parent supervisor, children []tree.ChildSpec) {
+	strategy := parent.strategy
+	held := strategy != tree.OneForOne && parent.exclusiveBy == "" && slices.ContainsFunc(children, anyExclusive)
 	for _, c := range children {
-		path, own := parent+"/"+c.ID, exclusiveBy
+		path, own := parent.path+"/"+c.ID, parent.exclusiveBy
 		if own == "" && c.Exclusive {
 			own = path
 		}
-		if c.Supervisor != nil {
-			e.explainChildren(path, own, c.Supervisor.Strategy, c.Children)
+		if s := c.Supervisor; s != nil {
+			e.explainChildren(supervisor{path: path, spec: &c, strategy: s.Strategy, update: cmp.Or(s.Update, parent.update), exclusiveBy: own}, c.Children)
 			continue
 		}
 		if !paths.IsWithin(path, e.under) {
 			continue
 		}
-		needsLease := own != "" || c.Program.Mirror > 0
-		x := apitype.Explained{Path: path, Exclusive: needsLease, By: own, Gaps: e.gaps[boolToInt(needsLease)]}
+		x := apitype.Explained{Path: path, By: own, Gaps: e.ordinaryGaps}
+		if own != "" || c.Program.Mirror > 0 {
+			x.Exclusive, x.Gaps = true, e.exclusiveGaps
+		}
 		switch {
 		case c.Job != nil:
 			x.Note = "a job: a run that is lost has failed, and is repeated only as its restart_type says"
@@ -94,12 +107,30 @@ func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.St
 			x.Note = "it has volumes: it waits for their node, however long that takes"
 		case c.Stays:
 			x.Note = "move_after: never: it waits for its node, however long that takes"
-		case own == "" && held:
-			x.Note = fmt.Sprintf("%s: if exclusive siblings must stop with it, it waits for them", strategy)
+		case own == "":
+			if held {
+				x.Note = fmt.Sprintf("%s: if exclusive siblings must stop with it, it waits for them", strategy)
+			}
+			e.addStandIn(&x, parent, &c)
 		}
 		addHooks(&x, c.Program)
-		x.Clients = e.clientWaits(path, &c, x.Gaps)
+		x.Clients = e.clientWaits(&x, &c)
 		e.found = append(e.found, x)
+	}
+}
+
+// addStandIn gives a worker the downtimes of its stand-in, or says why it gets none.
+func (e *explainer) addStandIn(x *apitype.Explained, parent supervisor, worker *tree.ChildSpec) {
+	if e.standInGaps == nil {
+		return
+	}
+	if conflict := core.StandInConflict(e.file, parent.spec, worker, parent.update, false); conflict != "" {
+		x.Note = textutil.JoinClauses(x.Note, "no stand-in: "+conflict)
+		return
+	}
+	x.StandIn, x.Gaps = true, e.standInGaps
+	if len(parent.spec.Children) > 1 {
+		x.Note = textutil.JoinClauses(x.Note, "if another instance serves, this one starts again only when its node is lost")
 	}
 }
 
@@ -129,7 +160,8 @@ func addHooks(x *apitype.Explained, p *tree.Program) {
 }
 
 // clientWaits explains the ports of a worker.
-func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []apitype.Gap) (all []apitype.ClientWaits) {
+func (e *explainer) clientWaits(x *apitype.Explained, c *tree.ChildSpec) (all []apitype.ClientWaits) {
+	worker, gaps := x.Path, x.Gaps
 	for _, p := range c.Program.Ports {
 		w := apitype.ClientWaits{Port: p.Name, Of: worker, Hold: cmp.Or(p.Hold, profiles.Hold(decide.TimesOf(gossip.Profile(e.profile))))}
 		if a := tree.FindAddress(e.addresses, path.Dir(worker)+":"+p.Name); a != nil {
@@ -139,6 +171,9 @@ func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []apitype
 			longest := g.Longest
 			if g.Fault == string(decide.Partition) { // the worker may keep running, but clients on the other side cannot reach it
 				longest = gaps[slices.Index(decide.Faults, decide.LeaderLost)].Longest
+			}
+			if x.StandIn && longest > 0 { // the unreachable instance is still in the routes
+				longest = max(longest, profiles.DetourTime)
 			}
 			w.Waits = append(w.Waits, apitype.Gap{Fault: g.Fault, Longest: longest})
 			if longest > w.Hold && w.Warning == "" {
