@@ -30,7 +30,7 @@ func FetchChildReports(ctx context.Context, cl *client.Client, nodes []apitype.N
 	said := make(map[string]*apitype.Says) // by path and node
 	var asking sync.WaitGroup
 	for _, n := range nodes {
-		if n.Children == 0 || n.Status == "lost" || n.Status == "left" {
+		if n.Children == 0 || n.Status == "suspect" || n.Status == "lost" || n.Status == "left" {
 			continue
 		}
 		asking.Go(func() {
@@ -56,7 +56,7 @@ func FetchChildReports(ctx context.Context, cl *client.Client, nodes []apitype.N
 
 // FetchChildReport adds to one worker's status what the worker reports about itself.
 func FetchChildReport(ctx context.Context, cl *client.Client, ch *apitype.ChildStatus) {
-	if ch.Supervisor || ch.Node == "" {
+	if ch.Supervisor || ch.Node == "" || ch.Unreachable {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, ChildReportTimeout)

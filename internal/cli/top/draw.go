@@ -84,7 +84,7 @@ func (m *model) drawHeader() []line {
 	if m.once {
 		clock = o.Now.Local().Format(time.DateTime + " -07:00")
 	}
-	facts := fmt.Sprintf("  %s leads, %d of %d voters  %d of %d up  %s", cmp.Or(o.Leader, "nobody"), o.VotersAlive, o.Voters, o.Running, o.Children, clock)
+	facts := fmt.Sprintf("  %s leads, %d of %d voters  %d of %d up  %s", cmp.Or(o.Leader, "nobody"), o.VotersAlive, o.Voters, o.Running-o.Unreachable, o.Children, clock)
 	lines := []line{append(top, span{facts, plain})}
 	if !m.once {
 		lines = append(lines, m.drawTabLine())
