@@ -62,10 +62,24 @@ func (n *Node) leaderOrNextPeer() (id, addr string, err error) {
 	// dials the nodes that it knew before.
 	if n.cfg.Known != nil {
 		if known := n.cfg.Known(); len(known) > 0 {
-			return "", known[int(n.nextPeer.Add(1))%len(known)], nil
+			return "", n.nextKnownPeer(known), nil
 		}
 	}
 	return "", "", errors.New("cannot reach the cluster: no leader and no other node is known yet")
+}
+
+// nextKnownPeer returns the next of the addresses in turn. The first dial after a session passes over that session's leader.
+// If it has fallen silent, the dial would wait for its timeout, and the next leader would take this node for silent too. If it
+// still leads, any other node redirects to it.
+func (n *Node) nextKnownPeer(known []string) string {
+	next := func() string { return known[int(n.nextPeer.Add(1))%len(known)] }
+	addr := next()
+	if last := n.lastSessionAddr.Swap(nil); last != nil {
+		for tries := 1; addr == *last && tries < len(known); tries++ { // an address may be listed twice
+			addr = next()
+		}
+	}
+	return addr
 }
 
 // uplink is this node's end of its session. It adds what the leader must know about this node's
@@ -127,6 +141,7 @@ func (u *uplink) Recv() (link.Down, error) {
 	case d.Full:
 		u.term.Store(d.Term)
 		u.n.session.Store(u)
+		u.n.lastSessionAddr.Store(&u.to.addr)
 		u.n.notifyAccepted()
 	}
 	return d, err
