@@ -11,7 +11,8 @@ import (
 // suspect, and a node is lost only if its agent is certainly gone, or after Times.Unreachable.
 //
 // Nodes that fell silent together come back one by one, and the last ones are no more likely to be dead than the first. So once
-// there are no longer many, the brake stays on for as long again, or until all are back.
+// there are no longer many, the brake stays on for as long again, or until all are back. That time starts again with each node
+// that comes back.
 //
 // Leases expire regardless of the brake, so it does not delay the failover of exclusive children.
 
@@ -19,6 +20,8 @@ import (
 type brake struct {
 	isOn         bool
 	since, until time.Duration
+	lasted       time.Duration // how long many nodes were silent
+	fewest       int           // the lowest number of silent nodes since then
 }
 
 // update turns the brake on or off.
@@ -38,9 +41,12 @@ func (b *brake) update(t Times, v fsm.View, in inputs) {
 		if !b.isOn {
 			b.isOn, b.since = true, in.now
 		}
-		b.until = in.now + (in.now - b.since)
+		b.lasted, b.fewest = in.now-b.since, silent
+		b.until = in.now + b.lasted
 	case silent == 0 || in.now >= b.until:
 		*b = brake{}
+	case silent < b.fewest:
+		b.fewest, b.until = silent, in.now+b.lasted
 	}
 }
 
