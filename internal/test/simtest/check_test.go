@@ -96,6 +96,10 @@ func (s *sim) whyWorkerUnsettled(t *core.Tree, c tree.Status, lives []string) st
 		if c.Phase != tree.PhaseStopped && mustRun(t, c.Path) && !s.endedForGood(t, c) && !gaveUp(t, c) {
 			return fmt.Sprintf("%s is permanent, its supervisors run, but it is %s", c.Path, c.Phase)
 		}
+	case tree.PhaseScheduled:
+		if len(lives) > 0 {
+			return fmt.Sprintf("%s is not due but runs as %q", c.Path, lives)
+		}
 	case tree.PhaseAway:
 		return fmt.Sprintf("%s waits for its node, and all nodes are there", c.Path)
 	default:

@@ -232,6 +232,8 @@ func describe(cmd fsm.Command) string {
 		return fmt.Sprintf("%s %s %s", cmd.Verb.Verb, cmd.Verb.Path, cmd.Verb.To)
 	case cmd.Scale != nil:
 		return fmt.Sprintf("scale %s %d", cmd.Scale.Path, cmd.Scale.Size)
+	case cmd.Names != nil:
+		return fmt.Sprintf("add %v to %s", cmd.Names.Add, cmd.Names.Path)
 	case cmd.Pause != nil:
 		return fmt.Sprintf("pause %s for %v", cmd.Pause.Node, cmd.Pause.For)
 	case cmd.Node != nil:

@@ -13,6 +13,9 @@
 // every machine, and ends with planned changes. P24 and P25 need far more runs than whole
 // clusters allow, so TestPairs in package simulate checks them. TestMirrors adds real stores
 // and mirrored volumes on a modelled DRBD (package drbdmodel), whose links and disks fail too.
+// TestSuspicions has the default profile, worker nodes, and children with and without
+// stand-ins. Its machines fall silent for 1 to 25 s, first among other faults, and then one at a
+// time while an operator updates, drains and scales.
 //
 // # Faults
 //
@@ -63,7 +66,12 @@
 //     is neither failed nor stopped runs, exactly once in the whole cluster, where
 //     the state says; nothing runs that no order names (P5).
 //   - When all machines then stop one after another and start together, every child returns to its node.
-//   - With nothing but short pauses, losses and latency, no node is lost (P16).
+//   - With nothing but short pauses, losses and latency, no node is lost (P16). Only the profile
+//     patient has suspicions, and not because of losses and latency. A silence within its limits stops no
+//     process and counts no restart. If many nodes are silent together, none is suspect or lost for a while.
+//   - Within 3 s of a silence, each child that may have a stand-in has a process on a reachable machine, and
+//     nothing is placed on the silent machine. No other child gets a second process. The exit of a stand-in
+//     affects no other process, and at rest no stand-in is left (P38).
 //   - In scenes with a plain volume: no fault makes a node stop the process that uses it (P35).
 //   - A restart, update, move, drain or stop of a node costs no new connection to a port. Under
 //     any fault, none ends in order without its answer (P18).

@@ -36,7 +36,7 @@ func draw(seed uint64) Plan {
 	}
 	p.drawScaling()
 	p.drawStopsOfAll()
-	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
+	slices.SortStableFunc(p.Faults, compareTimes)
 	p.drawExitRules()
 	p.drawOnExhausted()
 	p.drawMissingPrograms()
@@ -340,6 +340,6 @@ func drawDay(seed uint64) Plan {
 	}
 	p.drawRareFaults(r)
 	p.drawScaling()
-	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
+	slices.SortStableFunc(p.Faults, compareTimes)
 	return p
 }

@@ -26,6 +26,12 @@ func (s *sim) injectFault(f Fault) (undo func()) {
 	case "scale":
 		s.sendAsFault(f, scaleCommand(f))
 		return nil
+	case "add-names": // several, so that they spread over the nodes
+		s.sendAsFault(f, addNamesCommand(f.Path, f.To+"a", f.To+"b", f.To+"c"))
+		return nil
+	case "kill-stand-ins":
+		s.killStandIns()
+		return nil
 	case "drain":
 		s.sendAsFault(f, drainCommand(s.machineNamed(f.Who).id, true))
 		return func() { s.client.send(drainCommand(s.machineNamed(f.Who).id, false)) }

@@ -62,7 +62,7 @@ func drawMirrors(seed uint64) Plan {
 			oneOf(r, kills, drains, drains)(r, &p, at)
 		}
 	}
-	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
+	slices.SortStableFunc(p.Faults, compareTimes)
 	return p
 }
 

@@ -20,6 +20,7 @@ type counts struct {
 	compared                                                          int // entries that another replica had applied before
 	records                                                           int
 	fenced                                                            int // nodes fenced
+	suspicions                                                        int
 	unborn                                                            int // ends of lives that never began
 	raised                                                            int // replicas that went over to a higher level
 }
@@ -37,13 +38,14 @@ func (c *counts) add(d counts) {
 	c.records += d.records
 	c.matched += d.matched
 	c.fenced += d.fenced
+	c.suspicions += d.suspicions
 	c.unborn += d.unborn
 	c.raised += d.raised
 }
 
 func (c counts) String() string {
-	return fmt.Sprintf("%d elections, %d nodes lost, %d moves, %d restarts (told by %d nodes that were alone), %d escalations, %d trees failed, %d nodes fenced, %d records, %d entries compared as stored, %d as applied, %d replicas upgraded",
-		c.elections, c.losses, c.moves, c.restarts, c.alone, c.escalations, c.failures, c.fenced, c.records, c.matched, c.compared, c.raised)
+	return fmt.Sprintf("%d elections, %d suspicions, %d nodes lost, %d moves, %d restarts (told by %d nodes that were alone), %d escalations, %d trees failed, %d nodes fenced, %d records, %d entries compared as stored, %d as applied, %d replicas upgraded",
+		c.elections, c.suspicions, c.losses, c.moves, c.restarts, c.alone, c.escalations, c.failures, c.fenced, c.records, c.matched, c.compared, c.raised)
 }
 
 // oracle watches a cluster from outside.
@@ -73,6 +75,8 @@ type oracle struct {
 	resting map[string]uint64 // nodes that are paused, and since which index
 	// lost are the sentences of node losses, moved of moves.
 	lost, moved []string
+	suspicions  []fsm.Record
+	placements  []*tree.Decision // in the site
 }
 
 func newOracle(s *sim) *oracle {
@@ -136,6 +140,8 @@ func (o *oracle) checkRecord(r fsm.Record) {
 	case r.Kind == fsm.KindNode && strings.Contains(r.Sentence, " is lost "):
 		o.counts.losses++
 		o.lost = append(o.lost, r.Sentence)
+	case r.Kind == fsm.KindNode && strings.Contains(r.Sentence, " is suspect"):
+		o.recordSuspicion(r)
 	case r.Kind == fsm.KindNode && strings.Contains(r.Sentence, "lease"):
 		o.counts.fenced++
 	case r.Kind == fsm.KindTree:
@@ -156,6 +162,10 @@ func (o *oracle) checkDecision(d *tree.Decision) {
 	case tree.VerdictMove:
 		o.counts.moves++
 		o.moved = append(o.moved, d.Sentence)
+	case tree.VerdictPlace:
+		if tree.TreeName(d.Path) == siteTree {
+			o.placements = append(o.placements, d)
+		}
 	case tree.VerdictRestart:
 		o.counts.restarts++
 	case tree.VerdictEscalate:

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -15,10 +16,12 @@ import (
 
 // Plan is all that a seed decides, drawn before the run.
 type Plan struct {
-	Seed      uint64
-	Nodes     int
-	Profile   gossip.Profile
-	Snapshots uint64
+	Seed  uint64
+	Nodes int
+	// WorkerNodes is how many of the nodes are worker nodes.
+	WorkerNodes int `json:",omitempty"`
+	Profile     gossip.Profile
+	Snapshots   uint64
 	// Benign plans hold nothing that may cost a node (P16).
 	Benign bool
 	// Day plans are hours with few faults.
@@ -37,6 +40,9 @@ type Plan struct {
 	Ports bool `json:",omitempty"`
 	// Mirrors: the machines keep mirrored volumes, and a home is lost once more after the heal.
 	Mirrors bool `json:",omitempty"`
+	// Site: the machines have stores, and run the tree of site_test.go. Silences happen to it after the heal.
+	Site     bool      `json:",omitempty"`
+	Silences []Silence `json:",omitempty"`
 	// Restart is a "stop-all" after the heal. Every child must return to its node.
 	Restart *Fault `json:",omitempty"`
 	Safety  time.Duration
@@ -46,7 +52,7 @@ type Plan struct {
 }
 
 // Fault is one thing that happens at a time, for a time. Who is a machine, or
-// "leader", "follower", "store", "home of VOLUME" or "standby of VOLUME", chosen when it happens.
+// "leader", "follower", "store", "host of CHILD", "home of VOLUME" or "standby of VOLUME", chosen when it happens.
 type Fault struct {
 	At    time.Duration
 	What  string
@@ -58,6 +64,9 @@ type Fault struct {
 	Gap   time.Duration `json:",omitempty"` // between the stops of "stop-all"
 	Tree  *tree.Spec
 }
+
+// compareTimes orders faults by the time at which they begin.
+func compareTimes(a, b Fault) int { return cmp.Compare(a.At, b.At) }
 
 func (f Fault) String() string {
 	out := fmt.Sprintf("%9.3fs %s", f.At.Seconds(), f.What)
@@ -83,8 +92,8 @@ func (f Fault) String() string {
 
 func (p Plan) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "seed %d: %d nodes, %s, snapshots every %d, latency %v, loss %.2f, twice %.2f, late %.2f, repeats %.2f, drift %v, fsync %v, benign %v, upgrade %v, %v of faults\n",
-		p.Seed, p.Nodes, p.Profile, p.Snapshots, p.Latency, p.Loss, p.Twice, p.Late, p.Repeats, p.Drift, p.Fsync, p.Benign, p.Upgrade, p.Safety)
+	fmt.Fprintf(&b, "seed %d: %d nodes (%d worker nodes), %s, snapshots every %d, latency %v, loss %.2f, twice %.2f, late %.2f, repeats %.2f, drift %v, fsync %v, benign %v, upgrade %v, %v of faults\n",
+		p.Seed, p.Nodes, p.WorkerNodes, p.Profile, p.Snapshots, p.Latency, p.Loss, p.Twice, p.Late, p.Repeats, p.Drift, p.Fsync, p.Benign, p.Upgrade, p.Safety)
 	for _, t := range p.Trees {
 		fmt.Fprintf(&b, "tree %v\n", specAsText(t))
 		for _, path := range workers(t) {
@@ -95,6 +104,9 @@ func (p Plan) String() string {
 	}
 	for _, f := range p.Faults {
 		fmt.Fprintln(&b, f)
+	}
+	for _, silence := range p.Silences {
+		fmt.Fprintln(&b, "after the heal:", silence.Fault, "meanwhile:", silence.Meanwhile)
 	}
 	if p.Restart != nil {
 		fmt.Fprintln(&b, "after the heal:", *p.Restart)

@@ -40,7 +40,7 @@ func drawPorts(seed uint64) Plan {
 		p.add(Fault{At: at + r.between(0, 8*time.Second), What: "relay-kill", Who: oneOf(r, "store", p.drawTarget(r))})
 		p.add(Fault{At: at + r.between(0, 15*time.Second), What: oneOf(r, "verb-move", "kill"), Path: oneOf(r, storePath, webPath), Count: 1})
 	}
-	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
+	slices.SortStableFunc(p.Faults, compareTimes)
 	return p
 }
 

@@ -35,7 +35,7 @@ type process struct {
 	boot    string
 	seq     uint64
 	host    *simnet.Host
-	gossip  *gossip.Gossip
+	gossip  membership
 	node    *cluster.Node
 	procs   *procTable
 	ports   ports
@@ -60,16 +60,7 @@ type process struct {
 func (p *process) open() error {
 	m, s := p.m, p.m.s
 	log := slog.New(ear{s.log.Handler(), p}).With("node", m.name+"."+p.boot)
-	tr, err := p.host.Gossip(gossipAt)
-	if err != nil {
-		return err
-	}
-	p.gossip, err = gossip.New(gossip.Config{
-		NodeID: m.id, BootID: p.boot, BootSeq: m.seq, ClusterID: m.cluster, Key: clusterKey, BindAddr: m.ip, BindPort: gossipAt,
-		Meta:    gossip.Meta{Name: m.name, ClusterAddr: m.ip + ":7401", APIAddr: m.ip + ":7402", Lineage: m.lineage},
-		Profile: s.opt.profile, Seeds: s.seeds, Transport: &gossipPort{tr, p}, Logger: log,
-	})
-	if err != nil {
+	if err := p.openGossip(log); err != nil {
 		return err
 	}
 	store, err := m.disk.Open(raftstore.Config{Deadline: decide.TimesOf(s.opt.profile).Stall, Fatal: p.fatal, Logger: log})
@@ -93,7 +84,28 @@ func (p *process) open() error {
 	if s.opt.keys {
 		m.addKeys(&cfg)
 	}
+	if m.isWorkerNode() {
+		cfg.Known, cfg.NoteServers = m.servers.addresses, m.servers.replace
+	}
 	p.node, err = cluster.New(cfg)
+	return err
+}
+
+func (p *process) openGossip(log *slog.Logger) error {
+	m, s := p.m, p.m.s
+	if m.isWorkerNode() {
+		p.gossip = noGossip{}
+		return nil
+	}
+	tr, err := p.host.Gossip(gossipAt)
+	if err != nil {
+		return err
+	}
+	p.gossip, err = gossip.New(gossip.Config{
+		NodeID: m.id, BootID: p.boot, BootSeq: m.seq, ClusterID: m.cluster, Key: clusterKey, BindAddr: m.ip, BindPort: gossipAt,
+		Meta:    gossip.Meta{Name: m.name, ClusterAddr: m.ip + ":7401", APIAddr: m.ip + ":7402", Lineage: m.lineage},
+		Profile: s.opt.profile, Seeds: s.seeds, Transport: &gossipPort{tr, p}, Logger: log,
+	})
 	return err
 }
 
@@ -118,12 +130,12 @@ func (p *process) self() link.Node {
 // The ports of a machine.
 const gossipAt, clusterAt, gateAt = 7400, 7401, 7403
 
-// seeds are all machines by their present addresses, as a name service would say.
+// seeds are all full nodes by their present addresses, as a name service would say.
 func (s *sim) seeds() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var out []string
-	for _, m := range s.machines {
+	for _, m := range s.fullNodes() {
 		out = append(out, m.ip+":7400")
 	}
 	return out

@@ -34,8 +34,8 @@ type outcome struct {
 
 // runPlan carries out a plan in a bubble.
 func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
-	opt := options{seed: p.Seed, nodes: p.Nodes, profile: p.Profile, snapshots: p.Snapshots, upgrade: p.Upgrade, verbose: verbose,
-		drift: p.Drift, repeats: p.Repeats, fsync: p.Fsync, stores: p.Mirrors, mirrors: p.Mirrors}
+	opt := options{seed: p.Seed, nodes: p.Nodes, workerNodes: p.WorkerNodes, profile: p.Profile, snapshots: p.Snapshots, upgrade: p.Upgrade, verbose: verbose,
+		drift: p.Drift, repeats: p.Repeats, fsync: p.Fsync, stores: p.Mirrors || p.Site, mirrors: p.Mirrors}
 	bubble(t, opt, func(s *sim) {
 		start := time.Now()
 		s.formCluster()
@@ -47,6 +47,9 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		}
 		for path, script := range p.Scripts {
 			s.procs.Script(path, script)
+		}
+		if p.Site {
+			s.startSite()
 		}
 		for _, tree := range p.Trees {
 			s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree})
@@ -63,6 +66,9 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		}
 		if p.Mirrors {
 			s.checkFailover(p.settleLimit())
+		}
+		if p.Site {
+			s.runSilences(p)
 		}
 		if p.Restart != nil {
 			s.checkRestartOfAll(*p.Restart, p.settleLimit())
@@ -176,18 +182,25 @@ func (s *sim) heal(p Plan) {
 		}
 	}
 	s.bootAll()
-	for _, paths := range append([]Fault{{}}, p.Faults...) {
-		if paths.Tree != nil {
-			for _, path := range workers(*paths.Tree) {
+	if !p.Site { // the scripts of the site have no faults
+		s.healPrograms(p)
+	}
+	for _, m := range s.machines {
+		s.client.send(drainCommand(m.id, false))
+	}
+}
+
+// healPrograms makes the next processes of all workers of a plan healthy.
+func (s *sim) healPrograms(p Plan) {
+	for _, f := range p.Faults {
+		if f.Tree != nil {
+			for _, path := range workers(*f.Tree) {
 				s.procs.Script(path, healthy)
 			}
 		}
 	}
 	for path := range p.Scripts {
 		s.procs.Script(path, healthy)
-	}
-	for _, m := range s.machines {
-		s.client.send(drainCommand(m.id, false))
 	}
 }
 
@@ -196,6 +209,9 @@ var healthy = simproc.Script{Latency: 3 * time.Millisecond, UpAfter: 10 * time.M
 
 // resolveTarget returns the machine that a fault names, or nil if there is none right now.
 func (s *sim) resolveTarget(name string) *machine {
+	if child, ok := strings.CutPrefix(name, "host of "); ok {
+		return s.machineRunning(child)
+	}
 	if strings.Contains(name, " of ") {
 		return s.machineWithCopy(name)
 	}

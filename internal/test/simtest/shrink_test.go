@@ -78,9 +78,12 @@ func shrink(p Plan, fails func(Plan) bool) (small Plan, trials int) {
 			}
 		}
 	}
+	for i := len(p.Silences) - 1; i >= 0; i-- {
+		try(p.withoutSilence(i))
+	}
 	for try(p.shorter()) {
 	}
-	for p.Nodes > 1 && try(p.smaller()) {
+	for p.Nodes > 1 && !p.Site && try(p.smaller()) {
 	}
 	for i := len(p.Trees) - 1; i >= 0 && len(p.Trees) > 1; i-- {
 		try(p.withoutTree(i))
@@ -108,6 +111,11 @@ var knobs = []func(*Plan){
 // without leaves some of the faults out.
 func (p Plan) without(from, to int) Plan {
 	p.Faults = slices.Concat(p.Faults[:from], p.Faults[to:])
+	return p
+}
+
+func (p Plan) withoutSilence(i int) Plan {
+	p.Silences = slices.Concat(p.Silences[:i], p.Silences[i+1:])
 	return p
 }
 
@@ -157,7 +165,7 @@ func TestShrink(t *testing.T) {
 // the same each time.
 func TestPlansAreData(t *testing.T) {
 	for seed := range uint64(100) {
-		for _, p := range []Plan{draw(seed), drawDay(seed)} {
+		for _, p := range []Plan{draw(seed), drawDay(seed), drawSuspicions(seed)} {
 			var q Plan
 			if err := json.Unmarshal(p.JSON(), &q); err != nil {
 				t.Fatal(err)

@@ -51,7 +51,7 @@ func TestDays(t *testing.T) {
 	}
 }
 
-// TestSoak runs fresh seeds, dense ones, those with ports, those with mirrors, and days, for SELFWARE_HOURS.
+// TestSoak runs fresh seeds, dense ones, those with ports, with mirrors and with suspicions, and days, for SELFWARE_HOURS.
 func TestSoak(t *testing.T) {
 	hours, ok := numberFromEnv(t, "SELFWARE_HOURS")
 	if !ok {
@@ -64,6 +64,7 @@ func TestSoak(t *testing.T) {
 		all.add(runSeeds(t, "dense", from+batch*200, 200, draw))
 		all.add(runSeeds(t, "ports", from+batch*50, 50, drawPorts))
 		all.add(runSeeds(t, "mirrors", from+batch*50, 50, drawMirrors))
+		all.add(runSeeds(t, "suspicions", from+batch*50, 50, drawSuspicions))
 		all.add(runSeeds(t, "days", from+batch*6, 6, drawDay))
 	}
 	t.Logf("in all %.2f days; %v", all.simulated.Hours()/24, all)

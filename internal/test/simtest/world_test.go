@@ -32,6 +32,8 @@ type options struct {
 	seed    uint64
 	nodes   int
 	profile gossip.Profile
+	// workerNodes is how many of the nodes are worker nodes. They are the last ones, and imply keys.
+	workerNodes int
 	// snapshots makes raft take a snapshot every so many entries; 0 = as usual.
 	snapshots uint64
 	// drift gives each machine a clock of its own; repeats is the probability that
@@ -76,6 +78,8 @@ type sim struct {
 	shipped  *shipped // nil unless the machines have stores
 	devices  *devices // nil unless the machines keep mirrors
 	flaps    []func() // each ends a fault that would go on cutting
+	// hasBeenPatient is true if a node has started with the profile patient. Some scenes change the profile.
+	hasBeenPatient bool
 
 	mu      sync.Mutex
 	lines   []string
@@ -125,6 +129,7 @@ func bubble(t *testing.T, opt options, f func(s *sim)) {
 }
 
 func newSim(t *testing.T, opt options) *sim {
+	opt.keys = opt.keys || opt.workerNodes > 0
 	s := &sim{
 		t: t, opt: opt, began: time.Now(), net: simnet.New(opt.seed), procs: simproc.NewWorld(),
 		log: slog.New(slog.DiscardHandler), retired: make(map[string]*raftstore.Mem),
@@ -290,6 +295,9 @@ func (s *sim) waitUntil(limit time.Duration, what string, cond func() bool) time
 // formCluster boots all machines and waits until they are a cluster with all its voters.
 func (s *sim) formCluster() {
 	s.t.Helper()
+	if s.opt.workerNodes > 0 {
+		s.enrollWorkerNodes()
+	}
 	s.bootAll()
 	s.waitUntil(60*time.Second, "all nodes joined and all voters chosen", s.isWhole)
 }
@@ -298,7 +306,7 @@ func (s *sim) formCluster() {
 // many voters as there should be, none of which has lost its disk.
 func (s *sim) isWhole() bool {
 	l := s.leader()
-	if l == nil || len(s.runningMachines()) != len(s.machines) || len(l.voters()) != wantVoters(len(s.machines)) {
+	if l == nil || len(s.runningMachines()) != len(s.machines) || len(l.voters()) != wantVoters(len(s.fullNodes())) {
 		return false
 	}
 	for _, id := range l.voters() {
