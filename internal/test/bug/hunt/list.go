@@ -78,6 +78,9 @@ func (b bug) blamed(output string) bool {
 	return strings.Contains(output, "--- FAIL: "+top)
 }
 
+// fewSeeds shortens a search of the simulation, and keeps it from shrinking the plans that fail.
+var fewSeeds = []string{"SELFWARE_SEEDS=4", "SELFWARE_SHRINK=0"}
+
 // bugs are all that are seeded, by layer. Checkers are as near to their bug as may
 // be, so that they are fast; what only the whole can show is left to the whole.
 var bugs = []bug{
@@ -235,6 +238,21 @@ var bugs = []bug{
 	{name: "attempt-stored-late", promise: "P32", what: "the delay until the next order is stored only when an order has failed", pkg: "internal/leader/issuer", test: "TestYearWithElectionsAndOutages", says: "P32: "},
 	{name: "newest-client-gives-way", promise: "P33", what: "a full node refuses every new client", pkg: "internal/relay/share", test: "TestSmallSiteSurvivesAnyFlood", says: "P33: "},
 	{name: "path-cannot-climb", promise: "P34", what: "a path with .. reaches a restricted path through a public one", pkg: "internal/relay/proxy", test: "FuzzPassedRequestIsPublic", says: "P34: "},
+
+	{name: "suspicion-is-loss", promise: "P16", what: "the default profile loses a node soon after it has become suspect", pkg: "internal/test/simtest", test: "TestSuspicions", says: "has stopped a process", env: fewSeeds, budget: time.Minute},
+	{name: "suspicion-too-early", promise: "P16", what: "a node is suspect after a few lost packets", pkg: "internal/test/simtest", test: "TestBadNetworkRaisesNoSuspicion", says: "no reason for a suspicion"},
+	{name: "suspicion-in-every-profile", promise: "P16", what: "the profiles that lose a node quickly also suspect it", pkg: "internal/test/simtest", test: "TestOtherProfilesHaveNoSuspicion", says: "has a suspicion"},
+	{name: "stand-in-without-ports", promise: "P38", what: "a worker without ports gets a stand-in", pkg: "internal/test/simtest", test: "TestSuspicions", says: "site/queue must get no second process", env: fewSeeds, budget: time.Minute},
+	{name: "stand-in-of-exclusive", promise: "P38", what: "an exclusive child gets a stand-in", pkg: "internal/test/simtest", test: "TestSuspicions", says: "site/lock must get no second process", env: fewSeeds, budget: time.Minute},
+	{name: "stand-in-lacks-database", promise: "P38", what: "a child gets a stand-in although its database is silent too", pkg: "internal/test/simtest", test: "TestSuspicions", says: "site/shop must get no second process", env: fewSeeds, budget: time.Minute},
+	{name: "stand-in-never-starts", promise: "P38", what: "a child waits until its silent node is lost", pkg: "internal/test/simtest", test: "TestSuspicions", says: "has no process on a reachable node", env: fewSeeds, budget: time.Minute},
+	{name: "stand-in-exit-counts", promise: "P38", what: "the exit of a stand-in counts as a crash, and escalates", pkg: "internal/test/simtest", test: "TestSuspicions", says: "P38: ", env: fewSeeds, budget: time.Minute},
+	{name: "stand-in-stays", promise: "P38", what: "a stand-in is never removed", pkg: "internal/test/simtest", test: "TestSuspicions", says: "an extra instance still runs", env: fewSeeds, budget: time.Minute},
+	{name: "suspect-node-gets-children", promise: "P38", what: "children are placed on a suspect node although another fits", pkg: "internal/test/simtest", test: "TestSilentNodeGetsNothing", says: "was placed on a silent node"},
+	{name: "loss-ignores-brake", promise: "P16", what: "nodes that fall silent together are lost as quickly as one", pkg: "internal/test/simtest", test: "TestBrakeOutlastsSilentVoters", says: "a healthy child was restarted"},
+	{name: "suspicion-ignores-brake", promise: "P16", what: "nodes that fall silent together become suspect", pkg: "internal/test/simtest", test: "TestBrakeOutlastsSilentVoters", says: "no reason for a suspicion"},
+	{name: "brake-ignores-returns", promise: "P16", what: "the brake ends while nodes are still coming back", pkg: "internal/test/simtest", test: "TestBrakeOutlastsSlowReturn", says: "P16: ", budget: time.Minute},
+	{name: "brake-hides-losses", promise: "P5", what: "nodes that die together are never lost", pkg: "internal/test/simtest", test: "TestBrakeHandlesRealLosses", says: "has no new process"},
 
 	{name: "queued-child-not-listed", promise: "P5", what: "no problem lists a child that waits for a sibling", pkg: "internal/test/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/test/simtest", test: "TestWindowSurvivesLeaderChange"},
