@@ -168,7 +168,7 @@ func (t *Tree) UpdateWaitsFor(host string) bool {
 	}
 	isTrying := slices.ContainsFunc(t.updates.groups, func(g *rolloutGroup) bool { return len(g.updating) > 0 })
 	return slices.ContainsFunc(t.hosts.workersOnHost(host), func(n *node) bool {
-		holdsUpOthers := !isTrying && n.hasStandIns() && t.isUnheard(n) && t.extras.hasInstanceInRollout(n.parent)
+		holdsUpOthers := !isTrying && n.isInterchangeable() && t.isUnheard(n) && t.extras.hasInstanceInRollout(n.parent)
 		return n.rolloutTurn() != "" && n.effectivePause() == nil || holdsUpOthers
 	})
 }

@@ -36,8 +36,8 @@ func (n *node) instanceParentPath() string {
 	return ""
 }
 
-// hasStandIns reports whether n is an instance whose siblings can do its work. Named instances cannot stand in for each other.
-func (n *node) hasStandIns() bool { return n.instanceParentPath() != "" && !n.isNamed() }
+// isInterchangeable reports whether n is an instance whose siblings can do its work. Named instances cannot.
+func (n *node) isInterchangeable() bool { return n.instanceParentPath() != "" && !n.isNamed() }
 
 // instanceName returns the name of the instance n, or "" if n is not an instance.
 func (n *node) instanceName() string {

@@ -31,7 +31,7 @@ func (tr *trials) holdsUpNobody(n *node) bool {
 		return tr.wasFailing(n)
 	}
 	hasReached := func(at time.Duration) bool { return at <= tr.at.Time }
-	holdsUpInstances := n.hasStandIns() && tr.hasWorkingInstanceWaiting(n.parent, hasReached)
+	holdsUpInstances := n.isInterchangeable() && tr.hasWorkingInstanceWaiting(n.parent, hasReached)
 	return !holdsUpInstances && !tr.startOrder.mustFinish(n) && !tr.updates.isNamedByUpdate(n)
 }
 

@@ -175,7 +175,7 @@ func (tn *turns) beginMoves(workers []*node) {
 		m := *n.plannedMove()
 		m.Begun, m.Since = true, tn.at.Time
 		tn.plans.setPlannedMove(n, &m)
-		if !n.hasStandIns() { // no other worker waits for it
+		if !n.isInterchangeable() { // no other worker waits for it
 			tn.plans.setPlannedMove(n, nil)
 		}
 		if m.Cause.Kind == tree.CauseOperator || m.Cause.Kind == tree.CauseRebalance {
@@ -283,7 +283,7 @@ func (t *Tree) describeWait(n *node, untriedChange bool, missing map[*node]text)
 		return newMessage("planned.stand-in")
 	case untriedChange:
 		return newMessage("planned.untried")
-	case !n.hasStandIns():
+	case !n.isInterchangeable():
 		return ""
 	}
 	if _, known := missing[s]; !known {

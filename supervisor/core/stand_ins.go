@@ -19,12 +19,27 @@ import (
 // A stand-in can harm nothing. It tries no change, and gets no turn (admission.go). It is removed if it exits, and that counts for
 // nothing. It gives up its room to a regular instance. Each outage has only one stand-in, so none of this can become a loop.
 
-// isStandIn reports whether n is the stand-in of its child.
-func (ex *extraInstances) isStandIn(n *node) bool { return ex.isExtra(n) && ex.hasHadStandIn(n.parent) }
+// outage is the state of a child that has been given a stand-in.
+type outage struct {
+	// HasStandIn is true until the stand-in is removed. The stand-in is the last instance.
+	HasStandIn bool `json:"has_stand_in,omitempty"`
+	// End is the cluster time at which the outage counts as over. It is 0 while a node is still suspect.
+	End time.Duration `json:"end,omitempty"`
+}
+
+// standInOf returns the stand-in among the children of s, or nil.
+func (ex *extraInstances) standInOf(s *node) *node {
+	if s == nil || !ex.outages[s.path].HasStandIn || ex.counts[s.path] == 0 {
+		return nil
+	}
+	return s.children[len(s.children)-1]
+}
+
+func (ex *extraInstances) isStandIn(n *node) bool { return ex.standInOf(n.parent) == n }
 
 // hasHadStandIn reports whether the supervisor of instances s has been given a stand-in in its current outage.
 func (ex *extraInstances) hasHadStandIn(s *node) bool {
-	_, has := ex.standIns[s.path]
+	_, has := ex.outages[s.path]
 	return has
 }
 
@@ -42,11 +57,12 @@ func (t *Tree) WantedStandIns(host string) (reqs []tree.Request) {
 
 // wantsStandIn reports whether n is an unheard instance whose work only a stand-in can do.
 func (tn *turns) wantsStandIn(n *node) bool {
-	if !tn.isUnheard(n) || !n.hasStandIns() || !n.shouldServe() || !tn.mayHaveStandIn(n) {
+	if !tn.isUnheard(n) || !n.isInterchangeable() || !n.shouldServe() || !tn.mayHaveStandIn(n) {
 		return false
 	}
 	s := n.parent
-	hasOther := tn.extras.counts[s.path] > 0 || tn.nodes.outgoing[s.path] != nil
+	_, extras := tn.extras.splitInstances(s)
+	hasOther := slices.ContainsFunc(extras, func(y *node) bool { return !tn.isUnheard(y) }) || tn.nodes.outgoing[s.path] != nil
 	return n.effectivePause() == nil && !tn.otherTrees.startsBlocked && !hasOther && !tn.extras.hasHadStandIn(s) && tn.isInOutage(s)
 }
 
@@ -91,12 +107,8 @@ func StandInConflict(file *tree.Spec, parent, worker *tree.ChildSpec, policy *tr
 
 // StandInFor returns the stand-in of the child that the worker c belongs to. It returns false if there is none.
 func (t *Tree) StandInFor(c Inspected) (Inspected, bool) {
-	if s := c.n.parent; s != nil && t.extras.hasHadStandIn(s) {
-		if _, extras := t.extras.splitInstances(s); len(extras) > 0 {
-			return Inspected{extras[0]}, true
-		}
-	}
-	return Inspected{}, false
+	standIn := t.extras.standInOf(c.n.parent)
+	return Inspected{standIn}, standIn != nil
 }
 
 // IsStandIn reports whether a child of the tree is a stand-in.
@@ -134,7 +146,7 @@ func (tn *turns) onStandIn(in tree.StandIn) error {
 	if n == nil || !tn.wantsStandIn(n) {
 		return tree.ErrStale
 	}
-	tn.extras.setOutageEnd(n.parent.path, 0)
+	tn.extras.setOutage(n.parent.path, outage{HasStandIn: true})
 	tn.addExtra(n.parent, extraRequest{why: newMessage("stand-in", text(n.path))})
 	return nil
 }
@@ -142,52 +154,63 @@ func (tn *turns) onStandIn(in tree.StandIn) error {
 // onStandInEnd removes the stand-in n, which has exited without an order.
 func (tn *turns) onStandInEnd(n *node, how text) {
 	tn.lives.setIdlePhase(n, tree.PhaseStopped)
-	tn.dropExtras(n.parent, false, newMessage("stand-in.ended", how))
+	tn.dropStandIn(n.parent, newMessage("stand-in.ended", how))
+}
+
+// dropStandIn removes the stand-in of s. Extra instances of an update stay.
+func (tn *turns) dropStandIn(s *node, why text) {
+	tn.extras.setOutage(s.path, outage{End: tn.extras.outages[s.path].End})
+	sh := tn.pools.shapeForSpec(&tn.nodes.spec)
+	sh.Extra[s.path]--
+	if sh.Extra[s.path] == 0 { // that entry would mean noRoomForExtras
+		delete(sh.Extra, s.path)
+	}
+	tn.reshapeExtras(sh, why)
 }
 
 // removeUselessStandIn removes the stand-in of s if it cannot run, or if no regular instance finds room beside it.
 func (p *schedule) removeUselessStandIn(s *node) {
-	regular, extras := p.extras.splitInstances(s)
+	regular, _ := p.extras.splitInstances(s)
 	hasRoom := func(n *node) bool { return n.shouldServe() && !p.findsNoRoom(n) }
 	switch {
-	case slices.ContainsFunc(extras, p.cannotServe):
-		p.add(func() { p.dropExtras(s, false, newMessage("stand-in.unplaced")) })
-	case len(extras) > 0 && !slices.ContainsFunc(regular, hasRoom):
-		p.add(func() { p.dropExtras(s, false, newMessage("stand-in.gives-way")) })
+	case p.cannotServe(p.extras.standInOf(s)):
+		p.add(func() { p.dropStandIn(s, newMessage("stand-in.unplaced")) })
+	case !slices.ContainsFunc(regular, hasRoom):
+		p.add(func() { p.dropStandIn(s, newMessage("stand-in.gives-way")) })
 	}
 }
 
 // endOutages ends the outages that are over. Once their node is back or lost, the regular instances have the Deadline of an
 // update to come up. Without that limit, a stand-in could hold up drains and updates for ever.
 func (p *schedule) endOutages() {
-	for _, path := range slices.Sorted(maps.Keys(p.extras.standIns)) {
-		s, end := p.nodes.byPath[path], p.extras.standIns[path]
+	for _, path := range slices.Sorted(maps.Keys(p.extras.outages)) {
+		s, o := p.nodes.byPath[path], p.extras.outages[path]
 		switch {
 		case s == nil || s.isWorker() || !s.spec.Many() || !p.isInOutage(s):
 			p.add(func() { p.extras.forgetOutage(path) })
 		case slices.ContainsFunc(s.children, p.isUnheard):
-		case end == 0:
+		case o.End == 0:
 			_, policy := p.nodes.plannedPolicy(s.children[0], tree.CauseNodeLost)
-			p.add(func() { p.extras.setOutageEnd(path, p.at.Time+policy.Deadline) })
-		case p.hasReached(end):
+			p.add(func() { p.extras.setOutage(path, outage{HasStandIn: o.HasStandIn, End: p.at.Time + policy.Deadline}) })
+		case p.hasReached(o.End):
 			p.add(func() { p.extras.forgetOutage(path) })
 		}
 	}
 }
 
-func (ex *extraInstances) setOutageEnd(path string, end time.Duration) {
-	standIns := make(map[string]time.Duration)
-	maps.Copy(standIns, ex.standIns)
-	standIns[path] = end
-	ex.standIns = standIns
+func (ex *extraInstances) setOutage(path string, o outage) {
+	outages := make(map[string]outage)
+	maps.Copy(outages, ex.outages)
+	outages[path] = o
+	ex.outages = outages
 }
 
 // forgetOutage makes the stand-in of a child an ordinary extra instance.
 func (ex *extraInstances) forgetOutage(path string) {
-	ex.standIns = maps.Clone(ex.standIns)
-	delete(ex.standIns, path)
-	if len(ex.standIns) == 0 {
-		ex.standIns = nil
+	ex.outages = maps.Clone(ex.outages)
+	delete(ex.outages, path)
+	if len(ex.outages) == 0 {
+		ex.outages = nil
 	}
 	if s := ex.nodes.byPath[path]; s != nil {
 		s.walk(ex.changes.markChanged)

@@ -70,8 +70,8 @@ func TestPropertiesOfStandIns(t *testing.T) {
 		}
 		w.setUnheard()
 		w.heal()
-		if w.checkNothingPlanned() && len(w.tree.extras.standIns) > 0 {
-			w.Fatalf("the outages %v have not ended: %+v", w.tree.extras.standIns, w.tree.Children())
+		if w.checkNothingPlanned() && len(w.tree.extras.outages) > 0 {
+			w.Fatalf("the outages %v have not ended: %+v", w.tree.extras.outages, w.tree.Children())
 		}
 		started.CountIf(hasStarted)
 		exited.CountIf(hasExited)

@@ -190,7 +190,7 @@ func (e *edit) returnsToQueue(n *node) bool {
 	isService := e.compose.hasDeployRules() && !e.startOrder.mustFinish(n)
 	switch {
 	case !n.hasStartConditions() || !e.updates.deploysRevision():
-		return isService && n.hasStandIns() && n.life.isServing() && isNeeded()
+		return isService && n.isInterchangeable() && n.life.isServing() && isNeeded()
 	case n.life.isServing():
 		return !e.extras.isExtra(n) || isNeeded()
 	}

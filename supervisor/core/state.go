@@ -43,8 +43,8 @@ type State struct {
 	// Extra is Shape.Extra. Retry is the latest retry of the whole tree.
 	Extra map[string]int `json:"extra,omitempty"`
 	Retry *retry         `json:"retry,omitempty"`
-	// StandIns is extraInstances.standIns.
-	StandIns map[string]time.Duration `json:"stand_ins,omitempty" level:"9"`
+	// Outages is extraInstances.outages.
+	Outages map[string]outage `json:"outages,omitempty" level:"9"`
 	// Compose is zero unless the tree is a Compose project, or still runs the migration of one.
 	Compose composeState `json:"compose,omitzero" level:"5"`
 	// ClosesListen is the result of Tree.ClosesListen.
@@ -101,7 +101,7 @@ func (t *Tree) stateWithoutNodes() State {
 		Down: t.nodes.root.down, Pause: t.nodes.root.pause, Begun: t.nodes.root.readRestartState().begun, Shared: t.nodes.root.readRestartState().shared, History: t.nodes.root.history.toStateFormat(t.nodes.root.path), Scaled: t.Scaled(), Members: t.pools.members,
 		Born: t.nodes.root.startedIn, Deps: t.otherTrees.deps, Follows: t.otherTrees.follows, Unbegun: t.otherTrees.nothingStarted,
 		Versions: t.revisions.versions, Edits: t.revisions.edits, Origin: t.revisions.origin, Secrets: t.pools.secrets, Extra: t.extras.counts, Retry: t.nodes.root.latestRetry(),
-		CheckedAnswers: t.updates.checkedAnswers, Compose: t.compose.composeState, ClosesListen: t.closesListen, StandIns: t.extras.standIns,
+		CheckedAnswers: t.updates.checkedAnswers, Compose: t.compose.composeState, ClosesListen: t.closesListen, Outages: t.extras.outages,
 	}
 	for _, n := range t.nodes.leavingNodes() {
 		ns := n.stateWithoutHistory()
@@ -146,7 +146,7 @@ func FromState(s State) (*Tree, error) {
 	t.otherTrees.updateStartsBlocked()
 	t.otherTrees.nothingStarted = s.Unbegun
 	t.revisions.versions, t.revisions.edits, t.revisions.origin = s.Versions, s.Edits, s.Origin
-	t.updates.checkedAnswers, t.closesListen, t.extras.standIns = s.CheckedAnswers, s.ClosesListen, s.StandIns
+	t.updates.checkedAnswers, t.closesListen, t.extras.outages = s.CheckedAnswers, s.ClosesListen, s.Outages
 	known := make(map[string]string)
 	for _, ns := range s.Nodes {
 		l := &ns.Life
@@ -255,7 +255,7 @@ func internStrings(known map[string]string, all ...*string) {
 // avoids or waits for. All lives that had a node are on host instead. So when host is declared lost,
 // they all end at once, and every supervisor acts once. at is the cluster time in the new cluster.
 func (s State) Uproot(host string, at time.Duration) State {
-	s.Nodes, s.Leaving, s.StandIns = slices.Clone(s.Nodes), slices.Clone(s.Leaving), nil
+	s.Nodes, s.Leaving, s.Outages = slices.Clone(s.Nodes), slices.Clone(s.Leaving), nil
 	if _, isStalled := s.Rollout.stallDeadline(); isStalled { // its deadline starts again
 		s.Rollout = shallowCopy(s.Rollout)
 		s.Rollout.StalledUntil = 0

@@ -32,13 +32,13 @@ func (tr *trials) runsUnprovenChange(n *node) bool {
 	case n.nextSpec != nil:
 		return tr.updates.rollout.Phase == tree.RolloutReverting || n.waitsForSecret()
 	}
-	return n.hasStandIns() && tr.extras.hasInstanceInRollout(n.parent)
+	return n.isInterchangeable() && tr.extras.hasInstanceInRollout(n.parent)
 }
 
 // hasSiblingWithChangedFile reports whether n is an instance of a child whose restarts for a changed file are not
 // finished. If n has started since the change, it runs with the new file although it has had no turn.
 func (pl *plans) hasSiblingWithChangedFile(n *node) bool {
-	return len(pl.planned) > 0 && n.hasStandIns() && slices.ContainsFunc(n.parent.children, func(y *node) bool {
+	return len(pl.planned) > 0 && n.isInterchangeable() && slices.ContainsFunc(n.parent.children, func(y *node) bool {
 		return y.plannedRestart() != nil && y.plannedRestart().Cause.Kind == tree.CauseFiles
 	})
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/tree"
 )
 
 // This file checks P16 and P38 after a Silence. It compares the processes with the fault that was injected, and does not ask the
@@ -74,7 +73,7 @@ func (e *episode) check() {
 			e.checkNothingStops(child)
 			e.checkNewProcesses(child)
 		}
-		if e.getsStandIn(child) && !e.hasSilentExtra(child) {
+		if e.getsStandIn(child) {
 			e.checkDowntime(child)
 		}
 	}
@@ -130,17 +129,6 @@ func (e *episode) isChanged(child string) bool {
 // getsStandIn reports whether a child would get a stand-in if all its instances were on the silent machine.
 func (e *episode) getsStandIn(child string) bool {
 	return slices.Contains(withStandIns, child) && !(child == siteShop && e.hasRunOn(siteDB, e.silent.name))
-}
-
-// hasSilentExtra reports whether an operation has sent a further instance of a child to the silent machine. A child that has the
-// extra instance of an update or a drain gets no stand-in beside it.
-func (e *episode) hasSilentExtra(child string) bool {
-	return e.isChanged(child) && slices.ContainsFunc(e.s.oracle.placements, func(d *tree.Decision) bool {
-		if !isAtOrBelow(d.Path, child) || d.Node != e.silent.id || e.s.oracle.appliedAt(d.Index).Before(e.began) {
-			return false
-		}
-		return !slices.ContainsFunc(e.livesOf(d.Path), func(l simproc.Life) bool { return !l.Begun.After(e.began) })
-	})
 }
 
 // isBeforeFailover reports whether at is too early for the children of the silent machine to be replaced.
