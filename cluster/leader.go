@@ -445,7 +445,7 @@ func (l *leader) dueCommands() []fsm.Command {
 		next := l.decider.NextOfTrees
 		if l.liveness.roster != v.Roster() {
 			next = l.decider.Next
-			l.liveness.update(l.observeNodes(v), v.Roster(), l.n.times.Unheard())
+			l.liveness.update(l.observeNodes(v), v.Roster(), l.n.times.Hush())
 		}
 		cmds = append(l.jobs.Due(v, l.clusterTime(), time.Now()), next(v, l.clusterTime(), l.liveness.seen)...)
 	})

@@ -38,6 +38,8 @@ type Reports struct {
 	// Silent holds the nodes that the reporting node cannot reach, whether or not they are declared
 	// lost. To ask about a node, use IsSuspect.
 	Silent map[string]bool
+	// Heard holds the nodes of Silent that only gossip cannot reach. They still answer the leader, which is the reporting node.
+	Heard map[string]bool
 	// Gossiping holds the nodes that gossip considers alive.
 	Gossiping map[string]bool
 	// Undecided is why nothing is decided, if no majority of the replicas has the same state.

@@ -15,13 +15,15 @@ import (
 // IsSuspect reports whether a node does not answer, but is not lost. All commands, the dashboard and the metrics use this answer.
 //
 // The suspicion in the log is not enough: some profiles have none, it does not begin while many nodes are unreachable, and it
-// needs a leader. So what the reporting node has seen counts too. The node that leads is never suspect.
+// needs a leader. So what the reporting node has seen counts too. The leader and the nodes that answer it are never suspect.
 func (r *Reports) IsSuspect(n *fsm.Node) bool {
-	return n != nil && n.State == fsm.NodeAlive && n.ID != r.Leader && (n.Suspect || r.Silent[n.ID])
+	return n != nil && n.State == fsm.NodeAlive && n.ID != r.Leader && (n.Suspect || r.Silent[n.ID] && !r.Heard[n.ID])
 }
 
-// isReachable reports whether a node is alive and not suspect.
-func (r *Reports) isReachable(n *fsm.Node) bool { return n.State == fsm.NodeAlive && !r.IsSuspect(n) }
+// isReachable reports whether a node is alive and not suspect, and gossip reaches it too.
+func (r *Reports) isReachable(n *fsm.Node) bool {
+	return n.State == fsm.NodeAlive && !r.IsSuspect(n) && (n.ID == r.Leader || !r.Heard[n.ID])
+}
 
 // NodesAwaitedByUpdate returns the names of the suspect nodes that hold up the update of a tree.
 func (r *Reports) NodesAwaitedByUpdate(v fsm.View, t *core.Tree) (names []string) {

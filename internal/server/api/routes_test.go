@@ -31,6 +31,7 @@ func shopWorld(t *testing.T, n int, opts ...option) *world {
 func TestStatus(t *testing.T) {
 	w := shopWorld(t, 3, func(c *setup) {
 		c.Suspects = func() map[string]string { return map[string]string{"NODE3ID": "dead", "NODE1ID": "dead"} }
+		c.Unheard = []string{"NODE3ID"}
 	})
 	st := must(w.nodes[2].client(t).Status(t.Context()))(t)
 	want := apitype.ClusterStatus{ID: "test", Leader: "n1", Term: 7, Index: w.index, Generation: 1, Level: fsm.MaxLevel, Checksum: apitype.Checksum{Verdict: "none"}}

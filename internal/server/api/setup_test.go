@@ -37,6 +37,7 @@ type setup struct {
 	Keys          api.Keys
 	Levels        api.Levels
 	Now           func() time.Duration
+	Unheard       []string
 	Ages          func() (entry, leader time.Duration)
 	SetSecret     func(context.Context, fsm.Command, string, []byte) (fsm.Result, error)
 	SetSecrets    func(context.Context, fsm.Command, map[string][]byte) (fsm.Result, error)
@@ -119,7 +120,7 @@ func (c fakeCluster) Now() time.Duration                   { return c.setup.Now(
 func (c fakeCluster) Ages() (entry, leader time.Duration)  { return c.setup.Ages() }
 func (fakeCluster) Left() <-chan struct{}                  { return nil }
 func (fakeCluster) Members() []gossip.Member               { return nil }
-func (fakeCluster) Unheard() []string                      { return nil }
+func (c fakeCluster) Unheard() []string                    { return c.setup.Unheard }
 func (fakeCluster) WentBack() []string                     { return nil }
 func (fakeCluster) Differed() map[string]string            { return nil }
 func (fakeCluster) NoMajority() error                      { return nil }

@@ -32,6 +32,7 @@ type nodeFacts struct {
 	now        time.Duration // cluster time
 	peers      map[string]RaftServer
 	suspects   map[string]string // what gossip calls the nodes that it does not consider alive
+	leads      bool
 	unheard    []string          // the nodes that this node, as leader, has no contact with
 	gossiping  map[string]bool   // the nodes that gossip considers alive
 	checksum   apitype.Checksum
@@ -50,7 +51,7 @@ func (s *Server) gatherFacts() nodeFacts {
 		f.peers[p.ID] = p
 	}
 	f.suspects, f.gossiping = s.node.Suspects(), s.listGossipingNodes()
-	f.unheard, f.differed = s.cluster.Unheard(), s.cluster.Differed()
+	f.leads, f.unheard, f.differed = s.cluster.Leads(), s.cluster.Unheard(), s.cluster.Differed()
 	if err := s.cluster.NoMajority(); err != nil {
 		f.halted = err.Error()
 	}
@@ -73,12 +74,12 @@ func (s *Server) listGossipingNodes() map[string]bool {
 
 // livenessReports returns what view.Reports.IsSuspect needs.
 func (f *nodeFacts) livenessReports(v fsm.View) view.Reports {
-	r := view.Reports{Leader: f.leader, Silent: make(map[string]bool)}
+	r := view.Reports{Leader: f.leader, Silent: make(map[string]bool), Heard: make(map[string]bool)}
 	for id := range f.suspects {
-		r.Silent[id] = true
+		r.Silent[id], r.Heard[id] = true, f.leads
 	}
 	for _, id := range f.unheard {
-		r.Silent[id] = true
+		r.Silent[id], r.Heard[id] = true, false
 	}
 	if f.leaderless != nil {
 		for _, n := range v.Roster().All() {
@@ -195,8 +196,11 @@ func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 	if lacks := p.peers[n.ID].entriesBehind(); lacks > maxNormalLag {
 		st.Behind, st.Reason = lacks, textutil.JoinClauses(st.Reason, fmt.Sprintf("its log is %d entries behind", lacks))
 	}
-	if p.reports.IsSuspect(n) {
+	switch {
+	case p.reports.IsSuspect(n):
 		st.Status, st.Reason = "suspect", textutil.JoinClauses(p.describeSuspicion(n), st.Reason)
+	case p.reports.Heard[n.ID] && n.State == fsm.NodeAlive && !st.Leader:
+		st.Reason = textutil.JoinClauses("gossip calls it "+p.suspects[n.ID]+", but it answers the leader", st.Reason)
 	}
 	return st
 }

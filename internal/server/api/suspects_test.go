@@ -43,6 +43,26 @@ func TestSuspicionInTheLog(t *testing.T) {
 	}
 }
 
+// TestNodeThatAnswersTheLeaderIsNotSuspect: commands must not wait for a node that only gossip cannot reach, since it is never lost.
+func TestNodeThatAnswersTheLeaderIsNotSuspect(t *testing.T) {
+	w := newWorld(t, 3, func(c *setup) {
+		c.Suspects = func() map[string]string { return map[string]string{"NODE2ID": "dead"} }
+	})
+	c := w.nodes[0].client(t)
+	must(c.Apply(t.Context(), "site", siteTree, "ann"))(t)
+	w.start("site/web/1", w.nodes[1], 42)
+	st := must(c.Status(t.Context()))(t)
+	if n := st.Nodes[1]; n.Status != "alive" || n.Reason != "gossip calls it dead, but it answers the leader" {
+		t.Errorf("the node is %+v", n)
+	}
+	if child := st.Trees[0].Children[0]; child.Unreachable {
+		t.Errorf("its child is %+v", child)
+	}
+	if o := must(c.Problems(t.Context()))(t); o.Unreachable != 0 || o.Watch != 1 {
+		t.Errorf("the overview is %+v", o)
+	}
+}
+
 func TestChildOnALostNodeIsUnreachableUntilItMoves(t *testing.T) {
 	w := newWorld(t, 3)
 	c := w.nodes[0].client(t)
