@@ -59,6 +59,8 @@ type Node struct {
 	nextPeer   atomic.Uint32
 	// lastSessionAddr is the address of the leader that last gave this node its orders; see nextKnownPeer.
 	lastSessionAddr atomic.Pointer[string]
+	// hasDialTimedOut is set if a dial has timed out since that session; see sessionDialTimeout.
+	hasDialTimedOut atomic.Bool
 	// session is this node's session with the leader, set once it has received its orders.
 	session atomic.Pointer[uplink]
 	// lastLeader is the last other leader that this node had contact with, and lastLeaderAt is the time

@@ -33,6 +33,9 @@ func (n *Node) Connect(ctx context.Context) (link.Link, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	conn, err := n.dialNode(ctx, id, addr, mux.Session)
+	if ctx.Err() != nil {
+		n.hasDialTimedOut.Store(true)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -142,6 +145,7 @@ func (u *uplink) Recv() (link.Down, error) {
 		u.term.Store(d.Term)
 		u.n.session.Store(u)
 		u.n.lastSessionAddr.Store(&u.to.addr)
+		u.n.hasDialTimedOut.Store(false)
 		u.n.notifyAccepted()
 	}
 	return d, err
@@ -149,10 +153,12 @@ func (u *uplink) Recv() (link.Down, error) {
 
 // sessionDialTimeout returns the time limit for the handshake of the next session. It is short, so that
 // a node that accepts the connection and then sends nothing does not delay the search for the leader. A
-// worker node that was just redirected waits longer: thousands of them may reach a new leader at once,
-// and giving up would only add to the leader's work.
+// worker node waits longer after a redirect or a timeout: thousands of them may reach the servers at once,
+// and giving up would only add to their work.
 func (n *Node) sessionDialTimeout() time.Duration {
-	if hint := n.leaderHint.Load(); hint != nil && *hint != "" && keys.IsWorker(n.cfg.Self.ID) {
+	hint := n.leaderHint.Load()
+	isRedirected := hint != nil && *hint != ""
+	if keys.IsWorker(n.cfg.Self.ID) && (isRedirected || n.hasDialTimedOut.Load()) {
 		return 2 * n.times.Hush()
 	}
 	return 3 * n.times.Ping

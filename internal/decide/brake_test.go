@@ -51,6 +51,8 @@ func TestBrake(t *testing.T) {
 		"an agent is killed in an outage":    {gossip.LAN, map[string]silence{"n1": {}, "n2": {}, "n3": {from: 5 * s, isRefused: true}}, "lost n3", 6 * s},
 		"two were last heard a little apart": {gossip.Patient, map[string]silence{"n1": {until: 9 * s}, "n2": {from: s / 2, until: 9 * s}}, "", 0},
 		"they come back one by one":          {gossip.LAN, map[string]silence{"n1": {until: 9 * s}, "n2": {until: 16 * s}}, "", 0},
+		"the last of many needs long":        {gossip.LAN, map[string]silence{"n1": {until: 19 * s}, "n2": {until: 22 * s}, "n3": {until: 25 * s}}, "", 0},
+		"the last of many is dead":           {gossip.LAN, map[string]silence{"n1": {until: 19 * s}, "n2": {until: 22 * s}, "n3": {}}, "lost n3", 26 * s},
 		"one of them is dead":                {gossip.LAN, map[string]silence{"n1": {until: 4 * s}, "n2": {}}, "lost n2", 6900 * time.Millisecond},
 		"a node dies after the outage":       {gossip.Patient, map[string]silence{"n1": {until: 9 * s}, "n2": {until: 9 * s}, "n3": {from: 10 * s}}, "suspect n3", 12 * s},
 	} {

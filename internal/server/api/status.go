@@ -33,8 +33,8 @@ type nodeFacts struct {
 	peers      map[string]RaftServer
 	suspects   map[string]string // what gossip calls the nodes that it does not consider alive
 	leads      bool
-	unheard    []string          // the nodes that this node, as leader, has no contact with
-	gossiping  map[string]bool   // the nodes that gossip considers alive
+	unheard    []string        // the nodes that this node, as leader, has no contact with
+	gossiping  map[string]bool // the nodes that gossip considers alive
 	checksum   apitype.Checksum
 	upgrade    *apitype.Upgrade
 	differed   map[string]string

@@ -150,8 +150,11 @@ func (c *manyNodesCluster) measureLeaderFailover(ctx context.Context) error {
 		return err
 	}
 	c.reportOne("r", fmt.Sprintf("%d nodes: kill -9 of the leader → its children run elsewhere", c.nodes), "ms", toMillis(took), goal{})
-	// After this time, each node has either found the new leader or been declared lost, even under the brake.
-	if err := sleepOrCancel(ctx, decide.TimesOf(gossip.LAN).Unreachable); err != nil {
+	// After this time, a node that has not found the new leader is no longer shown as alive.
+	if err := sleepOrCancel(ctx, 2*decide.TimesOf(gossip.LAN).Hush()); err != nil {
+		return err
+	}
+	if _, err := c.waitUntilHealthy(ctx); err != nil {
 		return err
 	}
 	// New children start after those that a loss has displaced.
