@@ -37,7 +37,7 @@ mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume interna
 	internal/decide/mirror* internal/decide/volume*'
 
 suite long-tests 15 "$tools" . test_product
-suite simulation 12 '' "$cluster internal/relay internal/storage internal/leader internal/test/simtest" scripts/test-simulation.sh
+suite simulation 14 '' "$cluster internal/relay internal/storage internal/leader internal/test/simtest" scripts/test-simulation.sh
 suite real-nodes/e2e 15 "$tools" "$code" go_test -parallel 6 ./internal/test/e2e
 suite real-nodes/jepsen 12 "$tools" "$cluster $processes $commands $images internal/relay jepsen-lite" go_test ./jepsen-lite
 when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code" scripts/test-fresh.sh
