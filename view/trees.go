@@ -169,7 +169,7 @@ func (w *treeWalk) checkRunningWorker(c core.Inspected, in supervisorScope) {
 	}
 	if !w.t.IsExtra(c) {
 		w.Running++
-		if f != nil {
+		if w.r.IsSuspect(w.v.Roster().Node(c.Node())) {
 			w.Unreachable++
 		}
 	}

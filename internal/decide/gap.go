@@ -103,7 +103,7 @@ func (w worstCase) detectionTerm() Term {
 	if w.detect >= w.t.Silence {
 		return Term{w.detect, "until gossip is sure that the node is dead"}
 	}
-	return Term{w.t.Silence, "silence"}
+	return Term{w.t.Silence, "without a message from the node"}
 }
 
 // reactionTerms returns the delays after the leader may react: its next check, an entry that records the
@@ -174,7 +174,7 @@ func (w worstCase) standInGaps() []Gap {
 	reaction := []Term{{w.t.Tick, "until the leader looks again"}, {3 * w.trip, "three log entries"}}
 	gaps := w.nonExclusiveGaps()
 	for i, g := range gaps {
-		without := fmt.Sprintf("%v if the stand-in has no room, or needs a child that runs only on the same node", g.Length())
+		without := fmt.Sprintf("%v if the stand-in has no room; if a child that it needs runs only on the same node, as long as that child takes", g.Length())
 		switch g.Fault {
 		case NodeLost:
 			gaps[i] = Gap{g.Fault, concatTerms(silence, reaction), without}

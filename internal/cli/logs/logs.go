@@ -256,7 +256,7 @@ func (r logReader) printWorkerLogs(names []string) error {
 	case err != nil:
 		return err
 	case !r.opt.Follow:
-		return r.printMerged(workers, earlier.hasLines)
+		return r.printMerged(workers, earlier)
 	}
 	return signals.IgnoreIfInterrupted(r.c, r.followLogs(names, workers))
 }
@@ -292,18 +292,24 @@ func (r logReader) streamLog(ctx context.Context, cancelAll func(error), path st
 }
 
 // printMerged prints the existing lines of all workers, merged by time. A log that cannot be read, such
-// as one on an unreachable node, does not keep the others from being printed.
-func (r logReader) printMerged(workers []string, hasEarlierLines bool) error {
+// as one on an unreachable node, does not keep the others from being printed, and does not delay them.
+func (r logReader) printMerged(workers []string, earlier earlierResult) error {
 	ctx, cancel := context.WithCancelCause(r.c.Context)
 	defer cancel(nil)
 	errs := make([]error, len(workers))
-	forEachInParallel(len(workers), func(i int) { errs[i] = r.streamLog(ctx, cancel, workers[i]) })
+	forEachInParallel(len(workers), func(i int) {
+		if node := earlier.unreachable[workers[i]]; node != "" {
+			errs[i] = &apitype.Problem{Code: apitype.CodeUnreachable, Detail: "cannot read the log of " + workers[i] + ": its node " + node + " does not answer"}
+			return
+		}
+		errs[i] = r.streamLog(ctx, cancel, workers[i])
+	})
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
 	first := errs[0]
 	errs = slices.DeleteFunc(errs, connect.IsNotFound) // those workers may not have run yet
-	if len(errs) == 0 && !hasEarlierLines && (r.opt.Run != 0 || r.opt.Node != "") {
+	if len(errs) == 0 && !earlier.hasLines && (r.opt.Run != 0 || r.opt.Node != "") {
 		return first
 	}
 	return explainUnreachableLogs(errors.Join(r.out.flushMerged(), errors.Join(errs...)))

@@ -41,6 +41,8 @@ type earlierLogs struct {
 
 	mu       sync.Mutex
 	failures map[string]string // why a node could not be asked, by its name
+	// unreachable has the node of each worker whose node is suspect or lost, by the worker's path.
+	unreachable map[string]string
 }
 
 // earlierResult says what readEarlierLogs has found.
@@ -48,6 +50,8 @@ type earlierResult struct {
 	hasLogs   bool
 	hasLines  bool
 	isRemoved bool // the worker is no longer in a tree, so its last node was read together with the others
+	// unreachable is earlierLogs.unreachable.
+	unreachable map[string]string
 }
 
 // readEarlierLogs buffers the lines that the workers wrote on earlier nodes, and the lines of the removed workers below
@@ -58,7 +62,7 @@ func (r logReader) readEarlierLogs(workers, parents []string) (earlierResult, er
 	}
 	ctx, cancel := context.WithCancelCause(r.c.Context)
 	defer cancel(nil)
-	e := &earlierLogs{logReader: r, failures: make(map[string]string)}
+	e := &earlierLogs{logReader: r, failures: make(map[string]string), unreachable: make(map[string]string)}
 	e.listNodes(ctx, len(workers))
 	isRemoved := e.allNodes && len(workers) == 1 && r.canSearchRemovedChild(ctx, workers[0])
 	sources := make([][]logSource, len(workers))
@@ -85,7 +89,7 @@ func (r logReader) readEarlierLogs(workers, parents []string) (earlierResult, er
 	for _, node := range slices.Sorted(maps.Keys(e.failures)) {
 		fmt.Fprintf(r.c.App.ErrWriter, "warning: lines may be missing: could not ask node %s: %s\n", show.Clean(node), show.Clean(e.failures[node]))
 	}
-	return earlierResult{len(all) > 0, len(r.out.buffered.lines) > 0, isRemoved}, nil
+	return earlierResult{len(all) > 0, len(r.out.buffered.lines) > 0, isRemoved, e.unreachable}, nil
 }
 
 // canSearchRemovedChild reports whether path is a child that has a log but is no longer in any tree, and
@@ -139,6 +143,11 @@ func (e *earlierLogs) findSources(ctx context.Context, path string) (sources []l
 	y, err := e.cl.Why(ctx, path)
 	if err != nil || y.Child.Supervisor {
 		return nil // reading the log on its current node reports what is wrong
+	}
+	if y.Child.Unreachable {
+		e.mu.Lock()
+		e.unreachable[path] = y.Child.Node
+		e.mu.Unlock()
 	}
 	opt := optionsForRun(e.opt, y)
 	if opt.Run < 0 || opt.Run > 0 && y.Child.Job == nil {

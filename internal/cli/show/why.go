@@ -31,6 +31,9 @@ func Why(w io.Writer, y apitype.Why, s Style) {
 	if y.StartOrder != "" {
 		fmt.Fprintln(w, Clean(y.StartOrder))
 	}
+	if len(y.SuspectWorkers) > 0 {
+		fmt.Fprintf(w, "these workers are on suspect nodes, and may not be running: %s\n", Clean(strings.Join(y.SuspectWorkers, ", ")))
+	}
 	if y.StandIn != "" {
 		fmt.Fprintln(w, Clean(y.StandIn))
 	}

@@ -116,6 +116,9 @@ func (p *stateReader) portStatus(t *core.Tree, a *tree.Address, faults map[strin
 		}
 		child := apitype.ChildStatus{Status: string(st.Phase), Node: p.names.nameOf(b.Node)}
 		p.leaderless.correctLocalChild(&child, st)
+		if child.Status == string(tree.PhaseRunning) && p.reports.IsSuspect(p.v.Roster().Node(b.Node)) {
+			child.Status = "unknown"
+		}
 		if child.Status == string(tree.PhaseRunning) {
 			port.Status = "serving"
 		}

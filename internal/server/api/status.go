@@ -488,6 +488,7 @@ func (p *stateReader) explainChildState(path string) (apitype.Why, error) {
 	}
 	if st.Supervisor {
 		w.Child.Strategy = p.supervisorStrategy(t, path)
+		w.SuspectWorkers = p.listSuspectWorkers(t, path)
 	}
 	if p.describeAfterWait(st) != "" || st.Supervisor && path == t.Name() {
 		w.WaitsFor = p.awaitedPaths(t.Name())
@@ -505,6 +506,17 @@ func (p *stateReader) explainChildState(path string) (apitype.Why, error) {
 		}
 	}
 	return w, nil
+}
+
+// listSuspectWorkers returns the first workers below the supervisor at path that are on suspect nodes.
+func (p *stateReader) listSuspectWorkers(t *core.Tree, path string) (workers []string) {
+	top, _ := t.Find(path)
+	for c := range top.All() {
+		if len(workers) < maxListedPaths && p.reports.IsSuspect(p.v.Roster().Node(p.v.Where()[c.Path()])) {
+			workers = append(workers, c.Path())
+		}
+	}
+	return workers
 }
 
 // currentEpoch returns the fencing token of a worker's current run. A worker that has not been ordered

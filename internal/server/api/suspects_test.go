@@ -38,6 +38,10 @@ func TestSuspicionInTheLog(t *testing.T) {
 	if got := must(c.Why(t.Context(), "site/web/1"))(t).StandIn; got != "site/web/2 stands in for it on n1" {
 		t.Errorf("why says %q", got)
 	}
+	y := must(c.Why(t.Context(), "site/web"))(t)
+	if !slices.Equal(y.SuspectWorkers, []string{"site/web/1"}) || y.Ports[0].Backends[0].Status != "unknown" || y.Ports[0].Status != "serving" {
+		t.Errorf("why of the child has %q and the ports %+v", y.SuspectWorkers, y.Ports)
+	}
 	if o := must(c.Problems(t.Context()))(t); o.Nodes != 2 || o.Unreachable != 1 || o.Act != 0 || o.Watch != 1 {
 		t.Errorf("the overview is %+v", o)
 	}

@@ -92,7 +92,7 @@ func (p *page) portState(a *tree.Address) (shape, string) {
 	t := p.v.Tree(tree.TreeName(a.Path))
 	if top, exists := t.Find(a.Path); exists {
 		for c := range top.All() {
-			if notReady, _ := c.NotReady(); c.Phase() == tree.PhaseRunning && notReady == "" {
+			if notReady, _ := c.NotReady(); c.Phase() == tree.PhaseRunning && notReady == "" && !p.isSuspect(c.Node()) {
 				return shapeUp.worseOf(p.worst[a.Path]), "serving"
 			}
 		}
