@@ -31,6 +31,14 @@ func (env *stepEnv) isUnheard(n *node) bool {
 	return env.unheard[n.life.Node]
 }
 
+// waitsForUnheardNode reports whether n has no life now, and can get one only on a node that is lost.
+func (env *stepEnv) waitsForUnheardNode(n *node) bool {
+	if env.oldRulesLackSuspicion() {
+		return false
+	}
+	return n.life.Node == "" && (n.hasVolumes() || n.spec.Stays) && env.unheard[n.life.Last]
+}
+
 // isInService reports whether others may rely on n: it serves, and its node still answers.
 func (env *stepEnv) isInService(n *node) bool { return n.life.isServing() && !env.isUnheard(n) }
 
