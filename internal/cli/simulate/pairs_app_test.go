@@ -145,6 +145,8 @@ type change struct {
 	// See checkSpread.
 	reached map[string]bool
 	limit   int
+	// wereFailing holds the instances that got the change while they were crashing anyway. They do not count.
+	wereFailing map[string]bool
 }
 
 // program is a process of the application.

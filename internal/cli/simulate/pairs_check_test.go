@@ -120,6 +120,12 @@ func (s *scene) knownAt(f failure) time.Duration {
 	return since + reportTime
 }
 
+// isCrashing reports whether an instance has crashed twice in the last minute, for another reason than a change.
+func (s *scene) isCrashing(path string) bool {
+	times := s.crashTimes[path]
+	return len(times) >= 2 && s.now-times[len(times)-2] <= restartPeriod
+}
+
 // countAvailable returns how many instances of a child serve, or have failed too recently for the leader to know. In an
 // operator's rollback, it also counts those that were failing before.
 func (s *scene) countAvailable(child string) int {
@@ -131,7 +137,7 @@ func (s *scene) countAvailable(child string) int {
 	}
 	_, isRollingOut := s.activeRollout()
 	for path, f := range s.failures { // order-free: a set is filled
-		wasFailing := isRollingOut && s.rollbackBeganAt-f.at >= failingAfter
+		wasFailing := isRollingOut && s.rollbackBeganAt > f.at && (s.rollbackBeganAt-f.at >= failingAfter || s.isCrashing(path))
 		if strings.HasPrefix(path, child+"/") && (s.now < s.knownAt(f) || wasFailing) {
 			available[path] = true
 		}
@@ -172,8 +178,15 @@ func (s *scene) isSpoolMoving() (moving bool) {
 // checkSpread checks the second half of P24 when a process starts: a change that fails, or waits for an operator,
 // reaches a limited number of instances. Previous secrets and files are not kept, so any new process gets the current
 // ones. That only counts if the process replaces one that served.
+// An instance that was failing anyway gets a new version at once.
 func (s *scene) checkSpread(p *program) {
-	changes := []*change{p.version}
+	if !s.stoppedWhileServing[p.path] && s.isCrashing(p.path) {
+		p.version.wereFailing[p.path] = true
+	}
+	var changes []*change
+	if !p.version.wereFailing[p.path] {
+		changes = append(changes, p.version)
+	}
 	if s.stoppedWhileServing[p.path] {
 		changes = append(changes, p.secret)
 		if s.now-s.fileWrittenAt > time.Second+reportTime { // before that, the leader cannot know of the change

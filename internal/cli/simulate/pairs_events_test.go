@@ -68,7 +68,7 @@ func (s *scene) drawHost() *host {
 
 // newChange returns a change that may reach every instance, unless it has a flaw.
 func (s *scene) newChange(kind string, f flaw) *change {
-	c := &change{name: fmt.Sprint(kind, len(s.changes)), flaw: f, reached: make(map[string]bool), limit: noLimit}
+	c := &change{name: fmt.Sprint(kind, len(s.changes)), flaw: f, reached: make(map[string]bool), wereFailing: make(map[string]bool), limit: noLimit}
 	if f != "" {
 		c.limit = s.app.parallel
 		s.notef("%s %s", c.name, f)
@@ -258,7 +258,7 @@ func (s *scene) repair() {
 		s.setSecret("")
 	}
 	flaws := s.changes[s.release.web].flaw + s.changes[s.release.mailer].flaw + s.changes[s.release.migration].flaw
-	if _, active := s.activeRollout(); flaws != "" && (active || s.hasLeftWorkerBehind()) {
+	if _, active := s.activeRollout(); flaws != "" && (active || s.mayGiveUp || s.hasLeftWorkerBehind()) {
 		s.update("", false)
 	}
 }
