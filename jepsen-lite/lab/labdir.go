@@ -40,7 +40,9 @@ func (b *labDir) mountAndLock() error {
 			return newUnableError("no tmpfs can be mounted: %v", err)
 		}
 	}
-	lock, err := os.Create(filepath.Join(b.path, "lock"))
+	// The file gets its name when it is locked, or another lab could take this folder for abandoned.
+	name := filepath.Join(b.path, "lock")
+	lock, err := os.Create(name + ".new")
 	if err != nil {
 		return fmt.Errorf("cannot make a folder for the lab: %w", err)
 	}
@@ -48,7 +50,7 @@ func (b *labDir) mountAndLock() error {
 	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		return fmt.Errorf("cannot lock the folder of the lab: %w", err)
 	}
-	return os.Mkdir(b.witnessDir(), 0o755)
+	return errors.Join(os.Rename(lock.Name(), name), os.Mkdir(b.witnessDir(), 0o755))
 }
 
 func (b *labDir) witnessDir() string { return filepath.Join(b.path, "witness") }
@@ -56,7 +58,7 @@ func (b *labDir) witnessDir() string { return filepath.Join(b.path, "witness") }
 // remove deletes the folder with all its mounts and files.
 func (b *labDir) remove() error {
 	if b.lock != nil {
-		b.lock.Close()
+		defer b.lock.Close() // until then, no other lab removes the folder too
 	}
 	return removeLabDir(b.path)
 }
