@@ -125,7 +125,7 @@ func (t *Tree) WhyNoStandIn(c Inspected) string {
 	case conflict != "":
 		return conflict
 	case t.extras.hasHadStandIn(n.parent):
-		return "it has had one, which has exited or could not run; `selfware-node events` says why"
+		return "it has had one, which has exited or could not run; the events say why"
 	case slices.ContainsFunc(n.parent.children, t.isInService):
 		return "another instance serves"
 	case n.effectivePause() != nil:
