@@ -156,6 +156,27 @@ func (tn *turns) planMoves(workers []*node, to string, cause tree.Cause) {
 	}
 }
 
+// movesAlone reports whether a move for this cause leaves the worker's siblings alone, whatever the strategy.
+func movesAlone(cause tree.CauseKind) bool {
+	return cause == tree.CauseOperator || cause == tree.CauseRebalance
+}
+
+// findUnheardInGroup returns an unheard worker that the planned move of n would restart too, or nil. The whole group would stay down
+// until that worker's node answers or is lost.
+func (env *stepEnv) findUnheardInGroup(n *node) *node {
+	if movesAlone(n.plannedMove().Cause.Kind) {
+		return nil
+	}
+	for _, member := range n.listRestartGroup() {
+		for _, y := range member.workersInSubtree() {
+			if y != n && env.isUnheard(y) && y.job == nil && y.effectivePause() == nil {
+				return y
+			}
+		}
+	}
+	return nil
+}
+
 // beginRestart restarts n without its siblings. The restart does not count.
 func (tn *turns) beginRestart(n *node) {
 	cause, what := n.plannedRestart().Cause, "restarts"
@@ -178,7 +199,7 @@ func (tn *turns) beginMoves(workers []*node) {
 		if !n.isInterchangeable() { // no other worker waits for it
 			tn.plans.setPlannedMove(n, nil)
 		}
-		if m.Cause.Kind == tree.CauseOperator || m.Cause.Kind == tree.CauseRebalance {
+		if movesAlone(m.Cause.Kind) {
 			tn.lives.moveWorker(n, m.To, m.Cause)
 			continue
 		}
@@ -266,6 +287,9 @@ func (t *Tree) Planned() (all []tree.Planned) {
 			p := tree.Planned{Path: n.path, Cause: m.Cause.Kind, From: m.From, Begun: n.hasBegunMove(), Since: m.Since}
 			if !p.Begun {
 				p.WaitsFor = renderText(t.describeWait(n, n.waitsForUntriedChange(), missing))
+				if y := t.findUnheardInGroup(n); y != nil {
+					p.WaitsFor = renderText(newMessage("planned.unheard", text(y.path)))
+				}
 			}
 			all = append(all, p)
 		}
