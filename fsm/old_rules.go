@@ -69,6 +69,8 @@ const (
 
 	// suspicionLevel brought suspects.go.
 	suspicionLevel = 9
+	// adoptionLevel sets Spec.HasLevel9Rules in an apply.
+	adoptionLevel = 9
 )
 
 // oldRulesApply reports whether the state is below the newest level.
@@ -99,6 +101,8 @@ func (s *state) oldRulesLackClosedListen() bool { return s.level < closedListenL
 func (s *state) oldRulesKeepOnlyTiedRuns() bool { return s.level < keepUnreplacedLevel }
 
 func (s *state) oldRulesLackFenceTime() bool { return s.level < fenceTimeLevel }
+
+func (s *state) oldRulesLackAdoption() bool { return s.level < adoptionLevel }
 
 // renderErrorInFirstWording returns what level 0 stores as the answer to a request. err may be nil.
 func renderErrorInFirstWording(err error) string {

@@ -17,9 +17,10 @@ import (
 // TagNone is the tag for a tree that does not exist.
 const TagNone = "none"
 
-// Tag returns a hash of a spec, for use as the condition of a request. Specs with the same tag are
-// equal.
+// Tag returns a hash of a spec, for use as the condition of a request. Specs with the same tag have
+// the same file.
 func Tag(spec tree.Spec) string {
+	spec.HasLevel9Rules = false
 	data, err := encMode.Marshal(spec)
 	if err != nil {
 		panic(err) // it came from an entry, or from a file that fits into one
@@ -84,8 +85,19 @@ func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 	return s.createOrEditTree(edit)
 }
 
+// AdoptRules gives a spec the rules of the cluster's level, as every apply does. Call it to predict the effects of an apply.
+func (v View) AdoptRules(spec *tree.Spec) {
+	if v.s.oldRulesLackAdoption() {
+		return
+	}
+	spec.HasLevel9Rules = true
+}
+
 // createOrEditTree gives the edit to its tree, or creates the tree if there is none. It sets edit.Members.
 func (s *state) createOrEditTree(edit tree.Edit) (res Result) {
+	if edit.Restores == 0 {
+		View{s: s}.AdoptRules(&edit.Spec)
+	}
 	edit.Members = s.membersFor(&edit.Spec)
 	if t := s.trees[edit.Spec.Name]; t != nil {
 		res = s.editTree(t, edit)
@@ -254,6 +266,9 @@ func (s *state) revertToVersion(t *core.Tree, v *Verb, by string) Result {
 			spec, _, err := t.KeepProtections(old.Spec)
 			if err != nil {
 				return Result{Err: err}
+			}
+			if spec.HasLevel9Rules != old.Spec.HasLevel9Rules && Tag(spec) == Tag(t.Spec()) {
+				return Result{Err: refusalError("revert.same", numberText(old.Number))}
 			}
 			return s.checkAndApplyEdit(tree.Edit{Spec: spec, By: fmt.Sprintf("%s (version %d again)", by, old.Number), Restores: old.Number})
 		}

@@ -70,11 +70,21 @@ func isPublished(c tree.ChildSpec) bool {
 	return len(c.Sites) > 0 || slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return p.Publish != 0 })
 }
 
-// diffRules returns a field if only one of two trees has the service rules, since no key shows that.
-func diffRules(old, new *tree.Spec) []FieldChange {
-	if old.HasServiceRules() == new.HasServiceRules() {
-		return nil
+// diffRules returns the differences between the rules of two trees, since no key shows them.
+func diffRules(old, new *tree.Spec) (fields []FieldChange) {
+	if old.HasServiceRules() != new.HasServiceRules() {
+		names := map[bool]string{false: "earlier", true: "current"}
+		fields = append(fields, FieldChange{Name: "defaults", Old: names[old.HasServiceRules()], New: names[new.HasServiceRules()]})
 	}
-	names := map[bool]string{false: "earlier", true: "current"}
-	return []FieldChange{{Name: "defaults", Old: names[old.HasServiceRules()], New: names[new.HasServiceRules()]}}
+	if new.HasLevel9Rules && !old.HasLevel9Rules { // a tree never loses them
+		fields = append(fields, level9RulesField)
+	}
+	return fields
+}
+
+var level9RulesField = FieldChange{Name: "rules", Old: "earlier", New: "version 0.10"}
+
+// ChangesFile reports whether the changes do more than give a tree the rules of the cluster's level.
+func ChangesFile(changes []Change) bool {
+	return slices.ContainsFunc(changes, func(c Change) bool { return !slices.Equal(c.Fields, []FieldChange{level9RulesField}) })
 }

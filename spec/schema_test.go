@@ -27,8 +27,9 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, backoffTable)
 	collect(byKeys, exponentialTable)
 	collect(byKeys, retryTable)
-	byKeys["Spec.RetryMax"] = true // on_exhausted sets it too
-	byKeys["Spec.Edition"] = true  // every file sets it
+	byKeys["Spec.RetryMax"] = true       // on_exhausted sets it too
+	byKeys["Spec.Edition"] = true        // every file sets it
+	byKeys["Spec.HasLevel9Rules"] = true // the cluster sets it
 	collect(byKeys, supervisorTable)
 	collect(byKeys, logTable)
 	collect(byKeys, portTable)

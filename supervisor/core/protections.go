@@ -10,7 +10,7 @@ import (
 )
 
 // This file keeps a rollback from taking away what protects a site or its data: allow, basic_auth, backup and log.max_age.
-// Only an apply does that, because only its user can be asked.
+// Only an apply does that, because only its user can be asked. A rollback also keeps Spec.HasLevel9Rules.
 
 // KeepProtections returns the spec that a rollback to old applies, and describes each setting that it takes from the current
 // spec. It returns an error if the rollback would still open a restricted URL, or if it has nothing left to change.
@@ -23,6 +23,7 @@ func (ur *updater) keepProtections(old tree.Spec) (_ tree.Spec, kept []string, _
 		return old, nil, nil
 	}
 	current := &ur.nodes.spec
+	old.HasLevel9Rules = current.HasLevel9Rules
 	k := protectionKeeper{
 		routes: current.Routes(), programs: programsByID(current),
 		backups: current.BackupsByVolume(), oldBackups: old.BackupsByVolume(),

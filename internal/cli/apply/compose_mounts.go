@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/answers/risk"
+	"github.com/selfware/selfware/spec"
 )
 
 // listRisksOfMounts returns what the mounts of the project lose or leave behind.
@@ -15,7 +16,7 @@ func (d *composeDeploy) listRisksOfMounts(plan apitype.Plan) risk.List {
 		d.printEachWarning([]string{warning})
 	}
 	databases := d.ListRisksOfLoneDatabases()
-	if len(plan.Changes) == 0 { // nothing restarts, so there is nothing to refuse
+	if !spec.ChangesFile(plan.Changes) { // nothing restarts, so there is nothing to refuse
 		for _, r := range databases {
 			d.printEachWarning([]string{r.String()})
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/model/applynote"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -68,7 +69,7 @@ func (d *composeDeploy) listProjectRisks(deploy *upload.Deploy, c risk.Compariso
 	risks := composedeploy.ListRisks(composedeploy.Comparison{
 		Comparison: c, Compose: d.Compose, Services: d.Services, RunningVariables: variables,
 		ImageChoices: d.earlier.Choices, ChangedImages: deploy.ListChangedImages(),
-		IsRunningNewer: len(plan.Changes) > 0 && !reflect.DeepEqual(c.Running, d.Running),
+		IsRunningNewer: spec.ChangesFile(plan.Changes) && !reflect.DeepEqual(c.Running, d.Running),
 	})
 	risks = append(risks, d.listRisksOfMounts(plan)...)
 	return risks, nil

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/spec"
 )
 
 // This file notices that somebody has replaced the change for which --wait waits. The tree may then settle, but
@@ -49,7 +50,7 @@ func CheckFilesAreCurrent(ctx context.Context, cl *client.Client, texts []string
 		switch {
 		case p.New:
 			return deletedTreeError(p.Tree)
-		case len(p.Changes) > 0:
+		case spec.ChangesFile(p.Changes):
 			return replacedError(p.Tree, "the file of "+p.Tree+" was replaced by another apply or a rollback", 0)
 		}
 	}

@@ -256,6 +256,7 @@ var All = []Field{
 	// Structure, restarts, updates and schedules act only within the tree. Another tree waits for this tree only if
 	// its own file says so. The number of workers bounds the rate of restarts.
 	{"Spec.Edition", "tree.edition", NotOfProgram, NoText, anyValue},
+	{"Spec.HasLevel9Rules", "", NotOfProgram, NoText, anyValue},
 	{"Spec.RetryMax", "on_exhausted.max", NotOfProgram, NoText, anyValue},
 	{"Exhausted.RetryMax", "on_exhausted.max", NotOfProgram, NoText, anyValue},
 	{"ChildSpec.Rebalance", "child.rebalance", NotOfProgram, NoText, anyValue},

@@ -75,6 +75,7 @@ func (s *Server) stageFiles(ctx context.Context, in *stageInput) (*answer[fileap
 	if err != nil {
 		return nil, err
 	}
+	s.adoptRules(staged)
 	p, err := awaitStage(ctx, s.shipping, staged)
 	if err != nil {
 		return nil, err

@@ -310,6 +310,26 @@ func closedListenNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	return notes
 }
 
+// closedToContainersNotes names the ports of a tree that containers can no longer reach directly.
+func closedToContainersNotes(next *tree.Spec) []string {
+	var ports []string
+	next.EachProgram(func(path string, p *tree.Program) {
+		if p.HasOwnNetwork() {
+			return
+		}
+		for _, port := range p.Ports {
+			ports = append(ports, path+":"+port.Name)
+		}
+	})
+	if len(ports) == 0 {
+		return nil
+	}
+	if len(ports) > maxPortNotes {
+		ports = append(ports[:maxPortNotes], fmt.Sprintf("%d more", len(ports)-maxPortNotes))
+	}
+	return []string{"containers will no longer reach $PORT or `listen` of " + strings.Join(ports, ", ") + " directly; they need `uses`, `url` or `publish`"}
+}
+
 // movedAddressNotes warns about the ports of a tree whose address changes with a new file.
 func movedAddressNotes(v fsm.View, name string, next []tree.Address) (notes []string) {
 	t := v.Tree(name)

@@ -158,6 +158,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if err != nil {
 		return apitype.Plan{}, 0, err
 	}
+	s.adoptRules(next)
 	envfile.KeepFormats(next, old)
 	changes := spec.Diff(old, next)
 	if changes == nil {

@@ -43,6 +43,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
 	notes := make([][]applynote.Note, len(trees))
 	for i := range trees {
+		s.adoptRules(&trees[i])
 		if err := s.checkPlacement(decide.CheckPlacement, &trees[i]); err != nil {
 			return nil, err
 		}
@@ -203,6 +204,7 @@ func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, others map[str
 			applynote.WithCode(applynote.After, missingAfterNotes(v, next.After, others)...),
 			applynote.WithCode(applynote.Ports, s.portNotes(v, next, others)...),
 			applynote.WithCode(applynote.Ports, closedListenNotes(v, next)...),
+			level9RuleNotes(v, next),
 			restrictionNotes(v, next),
 			applynote.WithCode(applynote.Volumes, volumeNotes(v, next)...),
 			endedBackupNotes(v, next),

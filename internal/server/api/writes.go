@@ -142,6 +142,7 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 	if err := checkRevisionMessage(in.Message); err != nil {
 		return nil, err
 	}
+	s.adoptRules(&tree)
 	if err := s.checkPlacement(decide.CheckPlacement, &tree); err != nil {
 		return nil, err
 	}
