@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/decide/unseal"
 )
 
 // restoreTimeout is how long the followers may take to receive a restored state.
@@ -33,9 +32,8 @@ func (n *Node) RestoreSnapshot(ctx context.Context, data []byte) error {
 }
 
 // RestoreWithSecrets is like RestoreSnapshot for the state of another cluster, and restores its secrets
-// and the URL for its notifications in the same step. Package unseal reads these values from the
-// state. notifyURL may be empty.
-func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[string][]byte, notifyURL string) error {
+// in the same step. Package unseal reads them from the state.
+func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[string][]byte) error {
 	if err := n.awaitFirstKeys(ctx); err != nil {
 		return err
 	}
@@ -45,9 +43,6 @@ func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[
 	var err error
 	if len(secrets) > 0 {
 		values.Secrets, err = n.sealSecrets(secrets)
-	}
-	if err == nil && notifyURL != "" {
-		values.NotifyURL, err = n.SealValue(unseal.NotifyURLName, []byte(notifyURL))
 	}
 	if err != nil {
 		return err

@@ -1,17 +1,18 @@
 package fsm
 
 import (
+	"maps"
 	"slices"
 	"sort"
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file has what a cluster takes over from the backup of another cluster in addition to the trees:
-// secrets, grants, the receiver of notifications, and the wall times of the history.
+// secrets, and the wall times of the history. It takes over nothing that lets somebody in or posts to the
+// outside, because a grant may have been revoked since the backup, and the restore may be a rehearsal.
 
 // origin is what the state remembers about the other clusters whose backups were restored in it.
 type origin struct {
@@ -95,8 +96,7 @@ func mergeClusterIDs(lists ...[]string) (all []string) {
 // Resealed holds values from the backup of another cluster, encrypted again with the state key of this
 // cluster.
 type Resealed struct {
-	Secrets   []SecretChange
-	NotifyURL Sealed
+	Secrets []SecretChange
 }
 
 // mergeSecrets returns the current secrets together with the resealed secrets. The resealed secrets keep
@@ -116,47 +116,15 @@ func (snap *snapshot) mergeSecrets(current *state, resealed []SecretChange) ([]S
 	return secrets, checkSecretLimits(secrets)
 }
 
-// adoptForeignSettings takes over the grants and the receiver of notifications from the snapshot of
-// another cluster. s already has those of the current state, and they take precedence, so whoever
-// restores keeps their access.
-func (s *state) adoptForeignSettings(snap *snapshot, current *state, notifyURL Sealed) {
-	s.access = current.access.shiftedBy(s.clock - current.clock)
-	// A cluster with trees is in use, and has its own users. After an earlier restore from the same
-	// cluster, a missing grant may have been revoked here.
-	if len(current.trees) == 0 && !slices.Contains(current.origin.Clusters, snap.ClusterID) {
-		age := time.Duration(max(0, current.wall-snap.Wall)) * time.Millisecond
-		for _, g := range snap.Access.Grants {
-			s.adoptGrant(g, snap.Clock+age)
-		}
+// originAfter returns what a cluster with the origin current remembers once it has restored the snapshot.
+func (snap *snapshot) originAfter(current origin, saved savedNodes) origin {
+	names := slices.AppendSeq(slices.Clone(snap.Origin.NodeNames), maps.Values(saved.nameByID)) // order-free: sorted below
+	slices.Sort(names)
+	return origin{
+		Clusters:  mergeClusterIDs(snap.Origin.Clusters, current.Clusters, []string{snap.ClusterID}),
+		Walls:     snap.wallMarks(),
+		NodeNames: slices.Compact(names),
 	}
-	saved := snap.Monitoring.Notify
-	if s.monitoring.Notify.Format == "" && saved.Format != "" && len(notifyURL.Data) > 0 {
-		notifyURL.Version = max(s.index, current.index) + 1
-		s.monitoring.Notify = Notify{Format: saved.Format, Dashboard: saved.Dashboard, URL: notifyURL}
-	}
-	s.origin = origin{
-		Clusters: mergeClusterIDs(snap.Origin.Clusters, current.origin.Clusters, []string{snap.ClusterID}),
-		Walls:    snap.wallMarks(),
-	}
-}
-
-// adoptGrant adds a grant of another cluster, unless its name is taken or it cannot be used. savedNow is
-// the cluster time that the other cluster would have by now, so the grant expires when it would have
-// expired there.
-func (s *state) adoptGrant(g access.Grant, savedNow time.Duration) {
-	g.Invitation, g.Invited = nil, 0 // a login token names the CA of the other cluster
-	i, taken := s.findGrant(g.Name)
-	usable := len(g.Hash) > 0 || g.Local || g.From != ""
-	if taken || !usable || g.Ended(savedNow) || g.Validate() != nil || len(s.access.Grants) >= MaxGrants {
-		return
-	}
-	if g.Until > 0 {
-		g.Until += s.clock - savedNow
-	}
-	if g.Idle > 0 {
-		g.Used = max(0, g.Used+s.clock-savedNow)
-	}
-	s.access.Grants = slices.Insert(s.access.Grants, i, g)
 }
 
 // shiftedBy returns a copy of a for a cluster time that has jumped forward, so that nothing expires

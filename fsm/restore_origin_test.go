@@ -63,40 +63,43 @@ func (h *harness) acceptsCredential(word string) bool {
 	return err == nil
 }
 
-func TestRestoreBringsBackAccess(t *testing.T) {
+func TestBackupOfAnotherClusterLetsNobodyInAndPostsNothing(t *testing.T) {
 	const day = 24 * time.Hour
-	old, h := oldCluster(t), newCluster(t)
+	old := oldCluster(t)
 	old.index = uint64(100 * day / time.Second)
 	old.must(putGrantCommand(access.Grant{Name: "ci", Hash: access.Hash("ci")}), putGrantCommand(access.Grant{Name: "ann", Hash: access.Hash("old ann")}),
-		putGrantCommand(access.Grant{Name: "guest", Hash: access.Hash("guest"), Until: 101 * day}),
-		putGrantCommand(access.Grant{Name: "long", Hash: access.Hash("long"), Until: 103 * day}),
-		putGrantCommand(access.Grant{Name: "invited", Invitation: access.Hash("invited"), Invited: 200 * day}))
+		putGrantCommand(access.Grant{Name: "bob", Local: true}),
+		Command{Type: TypeAccess, Access: &AccessChange{Put: &access.Grant{Name: "prometheus", Role: access.View, From: "10.0.0.0/8"}}},
+		putGrantCommand(access.Grant{Name: "invited", Invitation: access.Hash("invited"), Invited: 200 * day}),
+		Command{Type: TypeNotify, Notify: &NotifyChange{Set: &Notify{Format: "json", URL: Sealed{Data: []byte("old")}}}})
+	old.m.s.access.WorkerTokens = []WorkerToken{{Hash: access.Hash("worker")}}
+	old.m.s.monitoring.Heartbeat = Sealed{Version: 1, Data: []byte("old")}
+
+	h := newCluster(t)
 	h.must(putGrantCommand(access.Grant{Name: "ann", Hash: access.Hash("new ann"), Idle: 30 * day, Until: 50 * day}))
-	h.m.s.wall = old.m.s.wall + (2 * day).Milliseconds() // the age of the backup
 	h.restoreBackup(old.snapshot(), Resealed{})
-	for word, want := range map[string]bool{"ci": true, "new ann": true, "long": true, "old ann": false, "guest": false} {
-		if h.acceptsCredential(word) != want {
-			t.Errorf("the credential %q is accepted: %v", word, !want)
-		}
+	if a := h.m.s.access; len(a.Grants) != 1 || len(a.WorkerTokens) > 0 || h.acceptsCredential("old ann") {
+		t.Errorf("the backup has brought access: %+v", a)
 	}
-	if grants := h.m.s.access.Grants; len(grants) != 3 || (grants[2].Until-h.clock()).Round(time.Minute) != day {
-		t.Errorf("at %v: %+v", h.clock(), grants)
+	if m := h.m.s.monitoring; m.Notify.Format != "" || len(m.Notify.URL.Data) > 0 || m.Heartbeat.Version != 0 {
+		t.Errorf("the backup has brought a receiver: %+v", m)
 	}
+	if !h.acceptsCredential("new ann") {
+		t.Error("the cluster's own credential has expired, because the backup has a later clock")
+	}
+}
 
-	own := h.snapshot()
-	h.must(Command{Type: TypeAccess, Access: &AccessChange{Remove: "ci"}})
-	for _, backup := range [][]byte{own, old.snapshot()} {
-		h.restoreBackup(backup, Resealed{})
-		if h.acceptsCredential("ci") {
-			t.Error("a revoked credential has come back")
-		}
+func TestDescribeLeavesOutExpiredAccess(t *testing.T) {
+	old := oldCluster(t)
+	old.must(putGrantCommand(access.Grant{Name: "ci", Hash: access.Hash("ci")}), putGrantCommand(access.Grant{Name: "guest", Hash: access.Hash("guest"), Until: time.Hour}))
+	old.m.s.access.WorkerTokens = []WorkerToken{{Hash: access.Hash("worker"), Until: time.Hour}}
+	if saved, err := Describe(old.snapshot()); err != nil || len(saved.Grants) != 2 || !saved.HasWorkerTokens {
+		t.Errorf("before the expiry: %+v, %v", saved, err)
 	}
-
-	inUse := newCluster(t)
-	inUse.must(applyTree(treeOf("mill", "a")))
-	inUse.restoreBackup(old.snapshot(), Resealed{})
-	if inUse.acceptsCredential("ci") {
-		t.Error("a cluster that was in use accepts the credentials of another cluster")
+	old.index = uint64(2 * time.Hour / time.Second)
+	old.apply(advance())
+	if saved, err := Describe(old.snapshot()); err != nil || len(saved.Grants) != 1 || saved.Grants[0].Name != "ci" || saved.HasWorkerTokens {
+		t.Errorf("after the expiry: %+v, %v", saved, err)
 	}
 }
 
@@ -134,13 +137,12 @@ func TestRestoreFindsPinnedNodesByName(t *testing.T) {
 
 func TestRestoreIsNoOutage(t *testing.T) {
 	old, h := oldCluster(t), newCluster(t)
-	old.must(secretSet("shop/db", 9), applyTree(withSecret("shop/db")),
-		Command{Type: TypeNotify, Notify: &NotifyChange{Set: &Notify{Format: "json", URL: Sealed{Data: []byte("old")}}}})
+	old.must(secretSet("shop/db", 9), applyTree(withSecret("shop/db")))
 	old.placeAll("old-2")
-	h.restoreBackup(old.snapshot(), Resealed{Secrets: []SecretChange{{Name: "shop/db", Data: []byte("new")}}, NotifyURL: Sealed{Data: []byte("new")}})
+	h.restoreBackup(old.snapshot(), Resealed{Secrets: []SecretChange{{Name: "shop/db", Data: []byte("new")}}})
 	shop := h.m.s.trees["shop"]
-	if _, updating := shop.Rollout(); updating || shop.LacksSecret("shop/a") != "" || string(h.m.s.monitoring.Notify.URL.Data) != "new" {
-		t.Errorf("updating: %v, secrets: %+v, monitoring: %+v", updating, h.m.s.secrets, h.m.s.monitoring)
+	if _, updating := shop.Rollout(); updating || shop.LacksSecret("shop/a") != "" {
+		t.Errorf("updating: %v, secrets: %+v", updating, h.m.s.secrets)
 	}
 	if len(h.m.s.monitoring.Counters) > 0 {
 		t.Errorf("the restore is counted: %+v", h.m.s.monitoring.Counters)

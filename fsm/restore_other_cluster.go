@@ -33,11 +33,9 @@ func (snap *snapshot) detachFromCluster(clock time.Duration, secrets []Sealed) {
 }
 
 // adoptForeignState turns s, the state that was built from snap, into the next state of this cluster.
-func (s *state) adoptForeignState(snap *snapshot, saved savedNodes, current *state, notifyURL Sealed) error {
-	s.adoptForeignSettings(snap, current, notifyURL)
-	names := slices.AppendSeq(slices.Clone(snap.Origin.NodeNames), maps.Values(saved.nameByID)) // order-free: sorted below
-	slices.Sort(names)
-	s.origin.NodeNames = slices.Compact(names)
+func (s *state) adoptForeignState(snap *snapshot, saved savedNodes, current *state) error {
+	s.access = current.access.shiftedBy(s.clock - current.clock)
+	s.origin = snap.originAfter(current.origin, saved)
 	uncounted := s.monitoring.filteredTo(s.trees)
 	s.adoptForeignTrees(current)
 	s.monitoring = uncounted.filteredTo(s.trees) // the metrics must not show the restore as restarts and moves
@@ -93,11 +91,16 @@ type Saved struct {
 	// Secrets lists the names of the secrets. Recoverable is true if a recovery code can decrypt them.
 	Secrets     []string
 	Recoverable bool
-	// Grants says who had access to the API, and Notify where problems were posted.
+
+	// Another cluster takes over none of the following.
+
+	// Grants says who had access to the API, without the grants that had expired. Notify says where problems were posted.
 	Grants []access.Grant
 	Notify Notify
-	// HasHeartbeat is true if the cluster sent a heartbeat, which another cluster does not take over.
-	HasHeartbeat bool
+	// HasHeartbeat is true if the cluster sent a heartbeat, and HasWorkerTokens if worker nodes could join it with a token.
+	HasHeartbeat, HasWorkerTokens bool
+	// IsLocked is true if the key to the secrets was kept off all disks.
+	IsLocked bool
 }
 
 // lenientDecMode ignores unknown fields, so it can decode a part of a snapshot.
@@ -106,10 +109,11 @@ var lenientDecMode = must(cbor.DecOptions{MaxArrayElements: 4 << 20, MaxMapPairs
 // Describe summarizes a snapshot. It also works for snapshots of newer versions.
 func Describe(data []byte) (Saved, error) {
 	var snap struct {
-		Schema    uint8  `cbor:"1,keyasint"`
-		ClusterID string `cbor:"2,keyasint"`
-		Index     uint64 `cbor:"4,keyasint"`
-		Wall      int64  `cbor:"6,keyasint"`
+		Schema    uint8         `cbor:"1,keyasint"`
+		ClusterID string        `cbor:"2,keyasint"`
+		Index     uint64        `cbor:"4,keyasint"`
+		Clock     time.Duration `cbor:"5,keyasint"`
+		Wall      int64         `cbor:"6,keyasint"`
 		Trees     []struct {
 			Spec struct {
 				Name string `json:"name"`
@@ -131,7 +135,9 @@ func Describe(data []byte) (Saved, error) {
 		saved.Secrets = append(saved.Secrets, s.Name)
 	}
 	saved.Recoverable = len(snap.Keys.Envelope) > 0
-	saved.Grants, saved.Notify = snap.Access.Grants, snap.Monitoring.Notify
+	saved.Grants = slices.DeleteFunc(snap.Access.Grants, func(g access.Grant) bool { return g.Ended(snap.Clock) })
+	saved.HasWorkerTokens = slices.ContainsFunc(snap.Access.WorkerTokens, func(t WorkerToken) bool { return !t.isExpired(snap.Clock) })
+	saved.Notify, saved.IsLocked = snap.Monitoring.Notify, snap.Keys.Locked
 	saved.HasHeartbeat = snap.Monitoring.Heartbeat.Version != 0
 	return saved, nil
 }

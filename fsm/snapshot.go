@@ -229,7 +229,7 @@ func (m *Machine) Successor(values Resealed, by string, data []byte, now, wait t
 	s.fenceTime = max(s.fenceTime, m.s.fenceTime)
 	s.beginGeneration(max(s.generation, m.s.generation)+1, wait)
 	if from != m.s.clusterID {
-		err = s.adoptForeignState(&snap, saved, &m.s, values.NotifyURL)
+		err = s.adoptForeignState(&snap, saved, &m.s)
 	} else {
 		s.origin.Clusters = mergeClusterIDs(s.origin.Clusters, m.s.origin.Clusters)
 		s.repeatDepartures(left, &m.s)

@@ -13,13 +13,14 @@ import (
 	"github.com/selfware/selfware/internal/base/bounded"
 )
 
-// Restore is the backup of another cluster, together with the values in it that only the recovery code
+// Restore is the backup of another cluster, together with its secrets, which only the recovery code
 // can decrypt. The client decrypts them, so the code is never sent.
 type Restore struct {
-	Snapshot  []byte            `json:"snapshot" doc:"A sealed snapshot, in base64"`
-	Replace   bool              `json:"replace,omitempty" doc:"Allow it to replace the trees of this cluster"`
-	Secrets   map[string][]byte `json:"secrets,omitempty" doc:"The values of its secrets by name, in base64"`
-	NotifyURL string            `json:"notify_url,omitempty" doc:"The URL of its receiver of notifications"`
+	Snapshot []byte            `json:"snapshot" doc:"A sealed snapshot, in base64"`
+	Replace  bool              `json:"replace,omitempty" doc:"Allow it to replace the trees of this cluster"`
+	Secrets  map[string][]byte `json:"secrets,omitempty" doc:"The values of its secrets by name, in base64"`
+	// NotifyURL is ignored. The command of version 0.9 sends it, and the API refuses unknown fields.
+	NotifyURL string `json:"notify_url,omitempty" doc:"Ignored, because a restore brings no receiver of notifications"`
 }
 
 // MaxSnapshot is the largest size of a sealed snapshot, in bytes.

@@ -31,8 +31,7 @@ func (c *Client) RemoveSecret(ctx context.Context, name string) (apitype.Done, e
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/secrets/" + url.PathEscape(name)})
 }
 
-// RestoreWithSecrets restores the backup of another cluster together with its decrypted secrets and the URL for
-// its notifications.
+// RestoreWithSecrets restores the backup of another cluster together with its decrypted secrets.
 func (c *Client) RestoreWithSecrets(ctx context.Context, restore apitype.Restore) (apitype.Done, error) {
 	if _, err := apitype.OpenSnapshot(restore.Snapshot); err != nil {
 		return apitype.Done{}, err

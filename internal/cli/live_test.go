@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -247,6 +248,8 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r := runBinary(t, old.dir, service.URL, "notify", "heartbeat", "--data", old.data); r.code != 0 {
 		t.Fatalf("%+v", r)
 	}
+	old.run(t, "lock")
+	old.run(t, "token --worker")
 	old.run(t, "raft snapshot save state")
 	l := startLive(t, map[string]string{"shop.yaml": "name: shop\nchildren: [{id: till, exclusive: true, run: sleep 98}]\n"})
 	l.run(t, "apply shop.yaml --wait")
@@ -260,13 +263,19 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r.code != 0 || !found || !strings.Contains(r.err, "that need them cannot start: mill/key") {
 		t.Fatalf("without the recovery code: exit code %d, %s", r.code, r.err)
 	}
-	for _, command := range []string{"access add ci --role operate --print", "notify set --format json", "notify heartbeat"} {
+	for _, command := range []string{"access add ci --role operate --print", "token --worker", "notify set --format json", "notify heartbeat", "lock"} {
 		if !strings.Contains(r.out, "\n  selfware-node "+command+"\n") {
 			t.Errorf("the restore does not advise %s:\n%s", command, r.out)
 		}
 	}
 	l.expect(t, strings.Replace(strings.TrimSpace(advised), "code.txt", filepath.Join(old.dir, "code"), 1), 0, `now has 1 tree from cluster .*\nrestored 1 secret\n`)
-	l.expect(t, "notify show", 0, `http://127\.0\.0\.1:9\n`)
+	l.expect(t, "notify show", 0, `^Alerts are off`)
+	l.run(t, "recovery-code")
+	for _, line := range regexp.MustCompile(`(?m)^  selfware-node (.*)`).FindAllStringSubmatch(r.out, -1) {
+		if r := runBinary(t, l.dir, service.URL, append(strings.Fields(line[1]), "--data", l.data)...); r.code != 0 {
+			t.Errorf("the advice %s fails: %+v", line[1], r)
+		}
+	}
 	running := func() {
 		t.Helper()
 		l.Wait("wheel alone runs", func(s apitype.Status) string {

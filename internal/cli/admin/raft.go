@@ -54,9 +54,9 @@ func RaftCommand() *cli.Command {
 						Name: "restore", Usage: "restore the cluster state from a backup", ArgsUsage: "FILE",
 						Description: "   All nodes return to the saved state, and later changes are lost. The backup may come from another\n" +
 							"   cluster. In that case this cluster keeps its id and its nodes, and runs the saved trees instead of its\n" +
-							"   own. A new cluster also gets the saved credentials and, with the recovery code, the secrets and the\n" +
-							"   receiver of notifications. If the backup was saved with --with-files, its files are uploaded first. Volumes\n" +
-							"   are not in a backup. The command lists what it has left out.",
+							"   own. With the recovery code it also gets the secrets, but never the logins, tokens or receivers of alerts.\n" +
+							"   If the backup was saved with --with-files, its files are uploaded first. Volumes are not in a backup.\n" +
+							"   The command lists what it has left out, and how to set it again.",
 						Flags: []cli.Flag{flags.Yes(), recoveryCodeFileFlag(), &cli.BoolFlag{
 							Name: "replace", Usage: "with --yes: allow a backup of another cluster to replace this cluster's trees", DisableDefaultText: true,
 						}},
@@ -125,7 +125,7 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	request, err := decryptSavedValues(c, state, saved)
+	request, err := decryptSavedSecrets(c, state, saved)
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func restoreState(c *cli.Context, cl *client.Client, request apitype.Restore, sa
 	return restoreSecrets(c, cl, saved, request.Secrets)
 }
 
-// canRestoreInOneStep reports whether the decrypted values can be sent together with the snapshot.
+// canRestoreInOneStep reports whether the decrypted secrets can be sent together with the snapshot.
 // Otherwise the secrets are set after the restore.
 func canRestoreInOneStep(c *cli.Context, cl *client.Client, request apitype.Restore, saved apitype.Saved) (bool, error) {
 	const maxSnapshot = apitype.MaxSnapshot * 2 / 3 // leaves room for base64 and for the secrets
@@ -239,9 +239,9 @@ func warnIfSecretsUnrecoverable(c *cli.Context, sealed []byte) {
 	}
 }
 
-// decryptSavedValues returns a request with the secrets and the URL for notifications from a saved state.
+// decryptSavedSecrets returns a request with the secrets from a saved state.
 // It is called before anything is restored. Without --recovery-code-file the request is empty.
-func decryptSavedValues(c *cli.Context, state []byte, saved apitype.Saved) (request apitype.Restore, err error) {
+func decryptSavedSecrets(c *cli.Context, state []byte, saved apitype.Saved) (request apitype.Restore, err error) {
 	if c.String("recovery-code-file") == "" {
 		return request, nil
 	}
@@ -253,9 +253,6 @@ func decryptSavedValues(c *cli.Context, state []byte, saved apitype.Saved) (requ
 	if err != nil && !saved.Recoverable {
 		return request, fmt.Errorf("%w, so no code can decrypt its secrets; nothing was restored\n"+
 			"restore without --recovery-code-file, then set each secret again with `selfware-node secret set SECRET`", err)
-	}
-	if err == nil {
-		request.NotifyURL, err = unseal.SavedNotifyURL(state, code)
 	}
 	return request, err
 }

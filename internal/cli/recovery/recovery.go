@@ -49,6 +49,7 @@ type State struct {
 	Wall time.Time `json:"wall,omitzero"`
 
 	volumes []fsm.Volume
+	grants  []string // the names of those who have access
 }
 
 // TreeSize is a tree and its number of children.
@@ -157,19 +158,28 @@ func formatVoterIDs(voters []Voter) string {
 }
 
 func readState(dir string) (State, error) {
-	st := State{Nodes: []string{}, Trees: []TreeSize{}}
 	store, err := raftstore.Load(filepath.Join(dir, "raft"))
 	if err != nil {
-		return st, fmt.Errorf("cannot read %s: %w", dir, err)
+		return State{}, fmt.Errorf("cannot read %s: %w", dir, err)
 	}
 	m, err := cluster.Replay(store)
 	if err = errors.Join(err, store.Close()); err != nil {
-		return st, fmt.Errorf("cannot read the state in %s: %w", dir, err)
+		return State{}, fmt.Errorf("cannot read the state in %s: %w", dir, err)
 	}
+	return summarizeState(m), nil
+}
+
+func summarizeState(m *fsm.Machine) State {
+	st := State{Nodes: []string{}, Trees: []TreeSize{}}
 	m.View(func(v fsm.View) {
 		st.Generation, st.volumes = v.Generation(), v.Volumes()
 		if v.Wall() > 0 {
 			st.Wall = time.UnixMilli(v.Wall())
+		}
+		for _, g := range v.Access().Grants {
+			if !g.Ended(v.Clock()) {
+				st.grants = append(st.grants, g.Name)
+			}
 		}
 		for _, n := range v.Nodes() {
 			st.Nodes = append(st.Nodes, fmt.Sprintf("%s (%s)", n.Name, n.State))
@@ -184,7 +194,7 @@ func readState(dir string) (State, error) {
 			st.Trees = append(st.Trees, TreeSize{name, size})
 		}
 	})
-	return st, nil
+	return st
 }
 
 // Check returns an error if it would be wrong to recover the first dir.
@@ -231,6 +241,10 @@ func (r Report) Print(w io.Writer) {
 	fmt.Fprintf(w, "  - changes that other nodes accepted after index %d are lost; every entry in this log becomes final, even if it was never confirmed\n", first.Index)
 	if first.Copy {
 		fmt.Fprintf(w, "  - %s was not a voter, so its copy may lack the latest changes: its last entry is from %s\n", first.Node, r.State.Wall.Format(dateTimeLayout))
+	}
+	if len(r.State.grants) > 0 {
+		fmt.Fprintf(w, "  - these have access, even if one of the lost changes revoked it: %s;\n"+
+			"    to revoke it again, run `selfware-node access remove NAME`\n", strings.Join(r.State.grants, ", "))
 	}
 	fmt.Fprint(w, "  - all other nodes must be stopped first, and join again with empty data dirs;\n"+
 		"    run recover on none of them, because each recovery makes a cluster of its own\n")

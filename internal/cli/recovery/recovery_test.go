@@ -12,12 +12,14 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/node"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -197,6 +199,21 @@ func TestRefused(t *testing.T) {
 	defer running.Close()
 	if _, err := Read(dirs); err == nil {
 		t.Error("a store that is in use was read")
+	}
+}
+
+func TestReportNamesWhoKeepsAccess(t *testing.T) {
+	m := statetest.New(t)
+	for _, g := range []access.Grant{{Name: "ann"}, {Name: "ci"}, {Name: "expired", Until: time.Minute}} {
+		g.Role, g.Hash = access.View, access.Hash(g.Name)
+		m.Apply(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &g}})
+	}
+	m.Clock += time.Hour
+	m.Node("n1", nil)
+	var shown bytes.Buffer
+	Report{Dirs: []Dir{{Node: "n1"}}, State: summarizeState(m.M)}.Print(&shown)
+	if !strings.Contains(shown.String(), "revoked it: ann, ci;") {
+		t.Errorf("the report is:\n%s", &shown)
 	}
 }
 

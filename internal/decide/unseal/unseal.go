@@ -37,21 +37,6 @@ func SavedSecrets(state []byte, code string) (map[string][]byte, error) {
 	return openWithRecoveryCode(&k, secrets, code)
 }
 
-// SavedNotifyURL is like SavedSecrets, but returns the URL to which the saved cluster posted its
-// problems, or "" if it had none.
-func SavedNotifyURL(state []byte, code string) (string, error) {
-	saved, err := fsm.Describe(state)
-	if err != nil || saved.Notify.Format == "" {
-		return "", err
-	}
-	k, _, err := fsm.SavedKeys(state)
-	if err != nil {
-		return "", err
-	}
-	values, err := openWithRecoveryCode(&k, []fsm.Sealed{saved.Notify.URL}, code)
-	return string(values[NotifyURLName]), err
-}
-
 func openWithRecoveryCode(k *fsm.Keys, secrets []fsm.Sealed, code string) (map[string][]byte, error) {
 	if len(k.Envelope) == 0 {
 		return nil, errors.New("the state was saved before its cluster had a recovery code")

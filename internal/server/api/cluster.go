@@ -68,7 +68,7 @@ type Secrets interface {
 	// EncryptValues replaces the values that a tree file asks to encrypt.
 	EncryptValues(ctx context.Context, file *tree.Spec) ([]fsm.SecretChange, error)
 	// RestoreWithSecrets restores the state of another cluster together with its encrypted values.
-	RestoreWithSecrets(ctx context.Context, state []byte, secrets map[string][]byte, notifyURL string) error
+	RestoreWithSecrets(ctx context.Context, state []byte, secrets map[string][]byte) error
 
 	// SealValue encrypts a value for a command that stores it. OpenValue decrypts such a value, or a secret.
 	SealValue(name string, value []byte) (fsm.Sealed, error)

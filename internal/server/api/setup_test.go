@@ -140,7 +140,7 @@ func (fakeCluster) LeaveAndLose(context.Context, string, string, []string) error
 	return errors.New("this node cannot give up volumes")
 }
 
-func (fakeCluster) RestoreWithSecrets(context.Context, []byte, map[string][]byte, string) error {
+func (fakeCluster) RestoreWithSecrets(context.Context, []byte, map[string][]byte) error {
 	return errNoKeys
 }
 

@@ -21,13 +21,13 @@ type snapshotInput struct {
 }
 
 func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answer[apitype.Done], error) {
-	return s.restoreBackup(apitype.Restore{Snapshot: in.RawBody, Replace: in.Replace}, func(state []byte, _ apitype.Saved) error {
+	return s.restoreBackup(apitype.Restore{Snapshot: in.RawBody, Replace: in.Replace}, func(state []byte) error {
 		return s.cluster.RestoreSnapshot(Written{By: in.By}.withAuthor(ctx), state)
 	})
 }
 
 // restoreBackup checks a request for a restore, calls install to carry it out, and describes the result.
-func (s *Server) restoreBackup(in apitype.Restore, install func(state []byte, saved apitype.Saved) error) (*answer[apitype.Done], error) {
+func (s *Server) restoreBackup(in apitype.Restore, install func(state []byte) error) (*answer[apitype.Done], error) {
 	state, err := apitype.OpenSnapshot(in.Snapshot)
 	if err != nil {
 		return nil, err
@@ -46,13 +46,12 @@ func (s *Server) restoreBackup(in apitype.Restore, install func(state []byte, sa
 		}
 		what += fmt.Sprintf("; this cluster keeps its nodes and now has %s from cluster %s", textutil.Count(len(saved.Trees), "tree", "trees"), saved.ClusterID)
 	}
-	before := s.currentSettings()
-	if err := install(state, saved); err != nil {
+	if err := install(state); err != nil {
 		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	lines := []string{what}
 	if here != saved.ClusterID {
-		lines = append(lines, s.describeForeignRestore(in, saved, before)...)
+		lines = append(lines, s.describeForeignRestore(in, saved)...)
 	}
 	return s.doneAnswer(strings.Join(lines, "\n")), nil
 }

@@ -117,6 +117,7 @@ var bugs = []bug{
 	{name: "fence-ignores-clock", promise: "P1", what: "fencing tokens fall after an undone recovery", pkg: "internal/test/simtest", test: "TestRecoveries", says: "P1: ", budget: 2 * time.Minute},
 	{name: "job-runs-without-lease", promise: "P13", what: "a node that is cut off keeps its run while the next begins", pkg: "internal/test/simtest", test: "TestRecoveries", says: "two runs of a job overlap", budget: 2 * time.Minute},
 	{name: "quarantine-skipped", promise: "P13", what: "leases are granted right after a restore", pkg: "fsm", test: "TestQuarantine"},
+	{name: "restore-revives-tokens", promise: "P17", what: "the backup of another cluster brings its tokens", pkg: "fsm", test: "TestBackupOfAnotherClusterLetsNobodyInAndPostsNothing"},
 	{name: "restore-partial", promise: "P8", what: "a damaged snapshot replaces the state", pkg: "fsm", test: "TestRegressions/nomad24412-partial-restore"},
 	{name: "apply-undoes-scale", promise: "P2", what: "an apply sets a scaled pool back to the file's size", pkg: "supervisor/core", test: "TestScripts", explored: "pool"},
 	{name: "odd-leader-stays", promise: "P9", what: "a leader whose replica differs stays the leader", pkg: "cluster", test: "TestDivergedLeader"},
