@@ -270,12 +270,6 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	}
 	l.expect(t, strings.Replace(strings.TrimSpace(advised), "code.txt", filepath.Join(old.dir, "code"), 1), 0, `now has 1 tree from cluster .*\nrestored 1 secret\n`)
 	l.expect(t, "notify show", 0, `^Alerts are off`)
-	l.run(t, "recovery-code")
-	for _, line := range regexp.MustCompile(`(?m)^  selfware-node (.*)`).FindAllStringSubmatch(r.out, -1) {
-		if r := runBinary(t, l.dir, service.URL, append(strings.Fields(line[1]), "--data", l.data)...); r.code != 0 {
-			t.Errorf("the advice %s fails: %+v", line[1], r)
-		}
-	}
 	running := func() {
 		t.Helper()
 		l.Wait("wheel alone runs", func(s apitype.Status) string {
@@ -292,4 +286,11 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	l.Kill(l.Nodes[0])
 	l.Start(l.Nodes[0])
 	running()
+
+	l.run(t, "recovery-code")
+	for _, line := range regexp.MustCompile(`(?m)^  selfware-node (.*)`).FindAllStringSubmatch(r.out, -1) {
+		if r := runBinary(t, l.dir, service.URL, append(strings.Fields(line[1]), "--data", l.data)...); r.code != 0 {
+			t.Errorf("the advice %s fails: %+v", line[1], r)
+		}
+	}
 }
