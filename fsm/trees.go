@@ -88,6 +88,7 @@ func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 // AdoptRules gives a spec the rules of the cluster's level, as every apply does. Call it to predict the effects of an apply.
 func (v View) AdoptRules(spec *tree.Spec) {
 	if v.s.oldRulesLackAdoption() {
+		*spec = spec.WithWrittenParallel(false) // without waves, the key means what its default means
 		return
 	}
 	spec.HasLevel9Rules = true

@@ -16,8 +16,7 @@ const updateDoc = "Rolls out a new version of the tree file: workers whose progr
 
 var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 	entries: []entry[tree.UpdatePolicy]{
-		bind(entry[tree.UpdatePolicy]{name: "parallel", field: "UpdatePolicy.Parallel", doc: "How many workers are updated at a time.", examples: []any{2}},
-			intKind(1, tree.MaxChildren), tree.DefaultParallel, func(p *tree.UpdatePolicy) *int { return &p.Parallel }),
+		parallelEntry(),
 		bind(entry[tree.UpdatePolicy]{name: "per_child", field: "UpdatePolicy.PerChild", examples: []any{true},
 			doc: "Counts `parallel` for the instances of each child separately. Different children are then updated at the same time, unless `starts_after` orders them."},
 			boolKind(), false, func(p *tree.UpdatePolicy) *bool { return &p.PerChild }),
@@ -49,6 +48,19 @@ var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 
 func updateExamples() []any {
 	return []any{map[string]any{"parallel": 2, "min_ready": "30s", "auto_revert": true}}
+}
+
+// parallelEntry returns the key parallel, whose default value has another meaning if the file writes it.
+func parallelEntry() entry[tree.UpdatePolicy] {
+	e := bind(entry[tree.UpdatePolicy]{name: "parallel", field: "UpdatePolicy.Parallel", examples: []any{2},
+		doc: "How many workers are updated at a time. Without this key, a named pool is updated in waves of up to a quarter of its instances."},
+		intKind(1, tree.MaxChildren), tree.DefaultParallel, func(p *tree.UpdatePolicy) *int { return &p.Parallel })
+	read := e.read
+	e.read = func(r *reader, n *node, p *tree.UpdatePolicy) {
+		read(r, n, p)
+		p.IsParallelWritten = p.Parallel == tree.DefaultParallel
+	}
+	return e
 }
 
 // canaryKind accepts a number of workers, or none, which is stored as 0.
@@ -154,7 +166,8 @@ func formatUpdate(p *tree.UpdatePolicy, defaults tree.UpdatePolicy) string {
 	}
 	var parts []string
 	for _, e := range updateTable.entries {
-		if value := e.write(p); value != "" && value != e.write(&defaults) {
+		rulesOutWaves := e.name == "parallel" && defaults.AllowsWaves() && p.IsParallelWritten
+		if value := e.write(p); value != "" && value != e.write(&defaults) || rulesOutWaves {
 			parts = append(parts, e.name+": "+value)
 		}
 	}
@@ -168,6 +181,7 @@ func fillMissingUpdateKeys(p *tree.UpdatePolicy, n *node, defaults tree.UpdatePo
 		return
 	}
 	fillIfMissing(n, "parallel", &p.Parallel, defaults.Parallel)
+	fillIfMissing(n, "parallel", &p.IsParallelWritten, defaults.IsParallelWritten)
 	fillIfMissing(n, "per_child", &p.PerChild, defaults.PerChild)
 	fillIfMissing(n, "min_ready", &p.MinReady, defaults.MinReady)
 	fillIfMissing(n, "deadline", &p.Deadline, defaults.Deadline)

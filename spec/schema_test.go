@@ -55,6 +55,7 @@ func TestEveryField(t *testing.T) {
 	byKeys["Program.MoreEnvFiles"] = true    // env_file sets it too
 	byKeys["Program.EitherEnvFormat"] = true // env_file without env_format
 	collect(byKeys, updateTable)
+	byKeys["UpdatePolicy.IsParallelWritten"] = true // parallel sets it too
 	collect(byKeys, envValueTable)
 	byKeys["StartCondition.ID"], byKeys["StartCondition.Until"] = true, true // in starts_after
 	collect(byKeys, hookTable)

@@ -36,6 +36,7 @@ func parseSpec(text string) (tree.Spec, error) {
 		Name: root.child.ID, Strategy: root.child.Supervisor.Strategy, RestartPolicy: root.child.Supervisor.RestartPolicy,
 		RetryAfter: root.retryAfter, Exclusive: root.child.Exclusive, Update: root.child.Supervisor.Update,
 		AutoShutdown: root.child.Supervisor.AutoShutdown, After: root.after, Edition: root.edition, RetryMax: root.retryMax, Children: children,
+		HasLevel9Rules: root.hasLevel9Rules,
 	}, err
 }
 
@@ -77,6 +78,8 @@ type parsed struct {
 	retryMax   time.Duration
 	after      []string
 	edition    int
+
+	hasLevel9Rules bool
 }
 
 func parseLine(line string) (parsed, error) {
@@ -98,6 +101,8 @@ func (p *parsed) word(word string) error {
 	case word == "supervisor":
 		c.Program = nil
 		c.Supervisor = &tree.SupervisorSpec{Strategy: tree.OneForOne, RestartPolicy: tree.RestartPolicy{MaxRestarts: 5, MaxSeconds: time.Minute}}
+	case word == "level9":
+		p.hasLevel9Rules = true
 	case word == "each_node":
 		c.EachNode = true
 	case word == "exclusive":
@@ -219,7 +224,7 @@ func (p *parsed) set(key, value string) (err error) {
 	return err
 }
 
-// parseUpdate reads PARALLEL:MIN_READY, and after it any of revert, per_child, start_first, stop_first, canaryN and a deadline.
+// parseUpdate reads PARALLEL:MIN_READY, and after it any of written, revert, per_child, start_first, stop_first, canaryN and a deadline.
 func parseUpdate(text string) (*tree.UpdatePolicy, error) {
 	parts := strings.Split(text, ":")
 	p := &tree.UpdatePolicy{Deadline: tree.DefaultUpdateTime}
@@ -232,6 +237,8 @@ func parseUpdate(text string) (*tree.UpdatePolicy, error) {
 		case err != nil:
 		case part == "per_child":
 			p.PerChild = true
+		case part == "written":
+			p.IsParallelWritten = true
 		case part == "revert":
 			p.AutoRevert = true
 		case part == string(tree.StartFirst), part == string(tree.StopFirst):

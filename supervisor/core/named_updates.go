@@ -10,8 +10,8 @@ import (
 // other, so broken replicas go first and hold up the others. A named instance may be broken for a reason of its own.
 //
 //   - The instances whose failure would say most about the revision have the first trials.
-//   - Once an instance has passed, the revision is *proven* for its pool. Healthy instances still take turns. All others get the
-//     revision without a trial, and so do new instances. So the update ends, however fast names arrive.
+//   - Once an instance has passed, the revision is *proven* for its pool. Healthy instances still have trials (waves.go). All
+//     others get the revision without a trial, and so do new instances. So the update ends, however fast names arrive.
 //
 // The rules use no time, because a schedule must not lose an action as time passes (turns.go).
 
@@ -51,9 +51,13 @@ func (n *node) staysFinished() bool { return n.isNamed() && n.life.hasFinished()
 
 // markProven is called when the update of n is done. If n is a named instance that serves, it has passed its trial.
 func (up *updates) markProven(n *node) {
-	if r := up.rollout; n.isNamed() && n.life.isServing() && !slices.Contains(r.Proven, n.parent.path) {
+	if !n.isNamed() || !n.life.isServing() {
+		return
+	}
+	if r := up.rollout; !slices.Contains(r.Proven, n.parent.path) {
 		r.Proven = append(slices.Clip(r.Proven), n.parent.path)
 	}
+	up.countPassed(n)
 }
 
 // isProvenFor reports whether n is a named instance that may get the revision of the rollout without a trial.
@@ -82,14 +86,20 @@ func (p *schedule) skipNamedTrials(w *rolloutGroup, conditions *conditionSearch)
 	for _, n := range w.waiting {
 		switch {
 		case !p.updates.isProvenFor(n) || p.trials.fitnessOf(n) == fitnessHealthy:
-		case p.isBlocked(n), order.holdsBack(n), conditions.holdsBack(n), p.compose.isUpdatePostponed(n), p.updates.waitsForEarlyCopy(n):
-		case p.inStep && p.isRenewedInThisStep(n): // the next Advance updates it
-		default:
+		case p.mayUpdateNamedNow(n, order, conditions):
 			found = true
 			p.add(func() { p.updater.updateWithoutTrial(w, n) })
 		}
 	}
 	return found
+}
+
+// mayUpdateNamedNow reports whether nothing but the limit on trials can keep the waiting named instance n from its update.
+func (p *schedule) mayUpdateNamedNow(n *node, order updateOrder, conditions *conditionSearch) bool {
+	if p.isBlocked(n) || order.holdsBack(n) || conditions.holdsBack(n) || p.compose.isUpdatePostponed(n) || p.updates.waitsForEarlyCopy(n) {
+		return false
+	}
+	return !p.inStep || !p.isRenewedInThisStep(n) // otherwise the next Advance updates it
 }
 
 func (ur *updater) updateWithoutTrial(w *rolloutGroup, n *node) {

@@ -23,6 +23,9 @@ func (ur *updater) keepProtections(old tree.Spec) (_ tree.Spec, kept []string, _
 		return old, nil, nil
 	}
 	current := &ur.nodes.spec
+	if current.HasLevel9Rules && !old.HasLevel9Rules && old.HasNamedPool() { // old cannot tell whether its file had parallel: 1
+		old = old.WithWrittenParallel(limitsWaves(current))
+	}
 	old.HasLevel9Rules = current.HasLevel9Rules
 	k := protectionKeeper{
 		routes: current.Routes(), programs: programsByID(current),

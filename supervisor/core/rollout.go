@@ -52,9 +52,9 @@ import (
 //   - Below a supervisor that does not run, a rollout stands still, and no other part of the rollout
 //     waits for it. An Edit of a failed tree starts the whole tree with the new spec.
 //
-// At most Parallel workers under one supervisor are down for a rollout. There is one exception: an Edit
-// lowers Parallel, or moves workers under another policy, while they are being updated. Then no other
-// update starts until these workers are done.
+// At most Parallel workers under one supervisor are down for a rollout, or one wave of a named pool (waves.go).
+// There is one exception: an Edit lowers Parallel, or moves workers under another policy, while they are being
+// updated. Then no other update starts until these workers are done.
 //
 // A worker must also be ready during MinReady, and turns.go chooses the next workers: those that
 // do not serve come first, and all need admission. Added instances wait for their update too (revisions.go).
@@ -113,6 +113,9 @@ type rollout struct {
 	// Proven has the paths of the named pools in which an instance has passed its trial (named_updates.go). It is replaced, never
 	// modified.
 	Proven []string `json:"proven,omitempty" level:"8"`
+	// Passed counts the instances that have passed their trial, by the path of each pool with waves (waves.go). It is replaced,
+	// never modified.
+	Passed map[string]int `json:"passed,omitempty" level:"9"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.

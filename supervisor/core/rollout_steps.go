@@ -35,7 +35,7 @@ type turnTaker interface{ takeTurns() }
 // already being updated does not wait, so that no other child is down at the same time. Nor does a child whose
 // start is held, which has no run to keep.
 func (e *edit) waitsForRollout(n *node) bool {
-	needsTurn := !n.hasHeldStart() && (n.watch == nil || e.returnsToQueue(n)) || e.compose.hasOldForm(n)
+	needsTurn := !n.hasHeldStart() && (n.watch == nil || e.returnsToQueue(n) || e.leavesWave(n)) || e.compose.hasOldForm(n)
 	return needsTurn && !n.hasDownAncestor() && e.updates.rollout.isActive() && e.updates.rollout.policyOwner(n) != nil
 }
 
@@ -75,7 +75,7 @@ func (ur *updater) startRollout(cause tree.Cause, wasFailed bool) {
 	for _, w := range ur.updates.groups {
 		for _, n := range w.waiting {
 			if !ur.extras.isExtra(n) {
-				ur.journal.recordDecision(n, tree.VerdictWait, cause, newMessage(keeps, text(w.supervisor.path), numberText(w.policy.Parallel)))
+				ur.journal.recordDecision(n, tree.VerdictWait, cause, newMessage(keeps, text(w.supervisor.path), ur.updates.describeWidth(n, w.policy)))
 			}
 		}
 	}

@@ -24,17 +24,19 @@ const (
 	ruleBadRevision  = "a bad revision reaches at most parallel instances"
 	ruleSignUpsEnd   = "an update ends although names keep arriving"
 	ruleBrokenTenant = "a broken instance undoes no update"
+	ruleWaves        = "a large pool is updated in waves of at most a quarter"
 )
 
 const (
 	tenantsPath     = "saas/tenants"
 	tenantsParallel = 2
+	tenantsTimes    = "min_ready: 2s, deadline: 1m"
 	// anchorName is never removed or broken, so each revision has an instance that can try it.
 	anchorName = "keep"
 )
 
 var nameSteps = strings.Fields(`add=a add=b add=c add=d add=a,b,c,d,e remove=a remove=b remove=c,d remove=a,b,c,d,e
-	break=a break=c fix=a deploy=ok deploy=ok deploy=bad deploy=bad sign-ups rollback max=1 max=1000 snapshot
+	break=a break=c fix=a deploy=ok deploy=ok deploy=bad deploy=bad sign-ups waves waves rollback max=1 max=1000 snapshot
 	lose=n1 lose=n2 cut=n1 cut=n3 drain=n2 wait=0s wait=1s wait=3s wait=3s wait=10s settle`)
 
 // TestNames plays seeded histories of a service with one exclusive process for each customer. SELFWARE_HISTORIES and
@@ -63,9 +65,29 @@ func TestNames(t *testing.T) {
 			t.Fatalf("SELFWARE_SEED=%d breaks the rule %q: SELFWARE_STEPS='%s'", n, rule, strings.Join(steps, " "))
 		}
 	}
-	for _, rule := range []string{ruleNamesKept, ruleNameOnce, ruleNamesRun, ruleBadRevision, ruleSignUpsEnd, ruleBrokenTenant} {
+	for _, rule := range []string{ruleNamesKept, ruleNameOnce, ruleNamesRun, ruleBadRevision, ruleSignUpsEnd, ruleBrokenTenant, ruleWaves} {
 		if judged[rule] == 0 {
 			t.Errorf("no history has tested that %s", rule)
+		}
+	}
+}
+
+func TestDeployToManyCustomersTakesMinutes(t *testing.T) {
+	for customers, limit := range map[int]time.Duration{100: 2 * time.Minute, 1000: 4 * time.Minute} {
+		if customers > 100 && testing.Short() {
+			continue
+		}
+		s := playNames(t, make(map[string]int), nil)
+		s.runProgram, s.update = runHealthyProgram, ""
+		s.changeNames(listCustomers(customers-1), nil)
+		s.runFor(time.Minute)
+		began := s.now
+		s.deploy("ok")
+		for s.isRolling() && s.now < began+limit {
+			s.runFor(time.Second)
+		}
+		if t.Logf("%d customers: %v", customers, s.now-began); s.isRolling() || s.currentVersion() != s.version {
+			t.Errorf("the deploy to %d customers has not succeeded after %v", customers, limit)
 		}
 	}
 }
@@ -79,6 +101,7 @@ type saas struct {
 
 	names, brokenNames map[string]bool
 	version, max       string // of the last file
+	update             string // the keys of that map in the file
 	builds, signUps    int
 	versions           map[*process]string
 	awayUntil          time.Duration
@@ -87,7 +110,8 @@ type saas struct {
 func playNames(t *testing.T, judged map[string]int, steps []string) *saas {
 	s := &saas{
 		world: newWorld(Config{Nodes: 3, Typical: true}), t: t, judged: judged, version: "ok-0", max: "1000",
-		names: make(map[string]bool), brokenNames: make(map[string]bool), versions: make(map[*process]string),
+		update: fmt.Sprintf("parallel: %d, %s", tenantsParallel, tenantsTimes),
+		names:  make(map[string]bool), brokenNames: make(map[string]bool), versions: make(map[*process]string),
 	}
 	s.runProgram, s.times.Tick = s.runTenant, time.Second
 	if err := s.bootstrapCluster(); err != nil {
@@ -128,6 +152,8 @@ func (s *saas) takeStep(step string) {
 		s.applyFile()
 	case "sign-ups":
 		s.deployBesideSignUps()
+	case "waves":
+		s.beginWaves()
 	case "rollback":
 		s.submit(verbCommand(fsm.Verb{Verb: "rollout-revert", Path: "saas"}))
 	case "snapshot":
@@ -171,9 +197,9 @@ func (s *saas) deploy(quality string) {
 }
 
 func (s *saas) applyFile() {
-	const file = `{name: saas, update: {parallel: %d, min_ready: 2s, deadline: 1m},
+	const file = `{name: saas, update: {%s},
   children: [{id: tenants, pool: {named: true, max: %s, template: {run: [tenant, %s], exclusive: true}}}]}`
-	parsed, err := spec.Parse("saas.yaml", fmt.Appendf(nil, file, tenantsParallel, s.max, s.version))
+	parsed, err := spec.Parse("saas.yaml", fmt.Appendf(nil, file, s.update, s.max, s.version))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -210,6 +236,35 @@ func (s *saas) deployBesideSignUps() {
 		s.judge(ruleBrokenTenant, s.currentVersion() == s.version)
 	}
 	s.changeNames(nil, added)
+}
+
+// beginWaves enlarges the pool, takes parallel out of the file, and deploys until a wave is on trial.
+func (s *saas) beginWaves() {
+	s.settle()
+	s.max, s.update = "1000", tenantsTimes
+	s.applyFile()
+	s.changeNames(listCustomers(16), nil)
+	s.settle()
+	s.deploy("ok")
+	for s.isRolling() && s.countOnTrial() <= tenantsParallel {
+		s.runFor(time.Second)
+	}
+	s.judge(ruleWaves, s.isRolling() && s.countOnTrial() <= len(s.names)/4)
+}
+
+func listCustomers(count int) (names []string) {
+	for i := range count {
+		names = append(names, fmt.Sprint("customer-", i))
+	}
+	return names
+}
+
+func (s *saas) countOnTrial() (count int) {
+	s.machine.View(func(v fsm.View) {
+		r, _ := v.Tree("saas").Rollout()
+		count = len(r.Trying)
+	})
+	return count
 }
 
 func (s *saas) takeNodeAway(how, node string) {

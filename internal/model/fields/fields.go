@@ -308,6 +308,7 @@ var All = []Field{
 	{"Backoff.Base", "exponential.base", NotOfProgram, NoText, anyValue},
 	{"Backoff.Max", "exponential.max", NotOfProgram, NoText, anyValue},
 	{"UpdatePolicy.Parallel", "update.parallel", NotOfProgram, NoText, anyValue},
+	{"UpdatePolicy.IsParallelWritten", "update.parallel", NotOfProgram, NoText, anyValue},
 	{"UpdatePolicy.MinReady", "update.min_ready", NotOfProgram, NoText, anyValue},
 	{"UpdatePolicy.Deadline", "update.deadline", NotOfProgram, NoText, anyValue},
 	{"UpdatePolicy.AutoRevert", "update.auto_revert", NotOfProgram, NoText, anyValue},

@@ -165,6 +165,8 @@ func describeUpdate(t *core.Tree, paths []string) string {
 		return text
 	case policy != updatePolicyAt(&shape, paths[len(paths)-1]):
 		return text + ", a few at a time"
+	case slices.ContainsFunc(paths, t.HasWaves):
+		return text + ", first one and then in growing waves"
 	case policy.Parallel >= len(paths):
 		return text + ", all at once"
 	case policy.Parallel == 1:

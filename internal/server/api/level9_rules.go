@@ -24,5 +24,26 @@ func level9RuleNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 	}
 	return slices.Concat(
 		applynote.WithCode(applynote.Ports, closedToContainersNotes(next)...),
+		applynote.WithCode(applynote.Change, waveNotes(next)...),
 	)
+}
+
+// waveNotes names the pools of a tree that will be updated in waves.
+func waveNotes(next *tree.Spec) (notes []string) {
+	outline := tree.Shape{}.Outline(*next)
+	var visit func(parent string, children []tree.ChildSpec)
+	visit = func(parent string, children []tree.ChildSpec) {
+		for _, c := range children {
+			path := parent + "/" + c.ID
+			visit(path, c.Children)
+			if !c.IsNamedPool() {
+				continue
+			}
+			if policy := updatePolicyAt(&outline, path); policy != nil && policy.AllowsWaves() {
+				notes = append(notes, path+" will be updated in waves of up to a quarter of its instances; for one at a time, write `parallel: 1` in `update`")
+			}
+		}
+	}
+	visit(next.Name, next.Children)
+	return notes
 }

@@ -36,3 +36,26 @@ func TestFirstApplyAtLevel9GivesTheRules(t *testing.T) {
 		t.Errorf("the second plan is %+v", plan)
 	}
 }
+
+func TestWrittenParallelIsAcceptedAtLevel8AndKeptAtLevel9(t *testing.T) {
+	w := newEmptyWorld(t, 2)
+	w.createCluster(8)
+	c := w.nodes[1].client(t)
+	const file = "name: saas\nchildren: [{id: tenants, pool: {named: true, template: {run: ./a}}}]\n"
+	const limited = file + "update: {parallel: 1}\n"
+	must(c.Apply(t.Context(), "saas", limited, ""))(t)
+	if plan := must(c.Plan(t.Context(), limited))(t); len(plan.Changes) > 0 {
+		t.Errorf("the plan at level 8 is %+v", plan)
+	}
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 9}})
+	for text, want := range map[string]bool{file: true, limited: false} {
+		plan := must(c.Plan(t.Context(), text))(t)
+		if strings.Contains(strings.Join(plan.Notes, "\n"), "saas/tenants will be updated in waves") != want {
+			t.Errorf("the plan of\n%sis %+v", text, plan)
+		}
+	}
+	must(c.Apply(t.Context(), "saas", limited, ""))(t)
+	if plan := must(c.Plan(t.Context(), file))(t); !spec.ChangesFile(plan.Changes) {
+		t.Errorf("the plan without parallel is %+v", plan)
+	}
+}
