@@ -36,7 +36,7 @@ type Leaving struct {
 
 // Rebalance is a request to spread instances that share a node.
 type Rebalance struct {
-	Path   string `json:"path,omitempty" maxLength:"8192" doc:"Path of a child, a supervisor or a tree; all trees if empty" example:"shop/web"`
+	Path   string `json:"path,omitempty" maxLength:"8192" doc:"Path of a child, a supervisor or a tree. The default is all trees" example:"shop/web"`
 	DryRun bool   `json:"dry_run,omitempty" doc:"Only list the moves"`
 	All    bool   `json:"all,omitempty" doc:"Also spread single workers, exclusive instances and named instances, each of which stops first"`
 }

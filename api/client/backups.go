@@ -13,7 +13,7 @@ import (
 // Backups lists the backups of the volumes with a name, or with "" those of all volumes. Unless copiesOnly is set, it also
 // asks the repositories, which may take a minute. Config.Timeout does not apply.
 func (c *Client) Backups(ctx context.Context, volume string, copiesOnly bool) (apitype.Backups, error) {
-	query := url.Values{"volume": {volume}, "copies_only": {strconv.FormatBool(copiesOnly)}}
+	query := omitIfEmpty(url.Values{"volume": {volume}, "copies_only": {strconv.FormatBool(copiesOnly)}}, "volume")
 	return callJSON[apitype.Backups](ctx, c, request{method: http.MethodGet, path: "/v1/backups", query: query, read: true, noTimeout: true})
 }
 

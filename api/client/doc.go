@@ -17,6 +17,8 @@
 //     by default, because a caller that waits for a node to start wants to see it at once.
 //   - This package never repeats a change, except with Client.Once. The node itself repeats
 //     changes safely.
+//   - An empty name, or a path with an empty part such as "shop/", fails with the code bad_request.
+//     Only a parameter or a field whose comment gives "" a meaning may be "".
 //   - The node must run this release, the previous one or a later one. With an older node, every
 //     request except Client.Version fails with the code refused, and changes nothing.
 //

@@ -14,7 +14,7 @@ import (
 
 // Usage returns what the children at and below a path use, by node. Without a path: all nodes and children.
 func (c *Client) Usage(ctx context.Context, path string) ([]apitype.NodeUsage, error) {
-	return getJSON[[]apitype.NodeUsage](ctx, c, "/v1/usage", url.Values{"all": {"true"}, "path": {path}})
+	return getJSON[[]apitype.NodeUsage](ctx, c, "/v1/usage", omitIfEmpty(url.Values{"all": {"true"}, "path": {path}}, "path"))
 }
 
 // Notify returns where notifications are posted, and whether that works.
@@ -70,10 +70,10 @@ func (c *Client) DryRun(ctx context.Context, a view.Action) (view.Preview, error
 // Children returns a page of children. Unlike Status, it is cheap enough to call every second on a large
 // cluster.
 func (c *Client) Children(ctx context.Context, q apitype.ChildQuery) (apitype.ChildPage, error) {
-	return getJSON[apitype.ChildPage](ctx, c, "/v1/children", url.Values{
+	return getJSON[apitype.ChildPage](ctx, c, "/v1/children", omitIfEmpty(url.Values{
 		"path": {q.Path}, "node": {q.Node}, "filter": {q.Filter}, "supervisors": {strconv.FormatBool(q.Supervisors)},
 		"sort": {cmp.Or(q.Sort, "worst")}, "offset": {strconv.Itoa(q.Offset)}, "limit": {strconv.Itoa(cmp.Or(q.Limit, 100))},
-	})
+	}, "path", "node"))
 }
 
 // MachineUsage is Usage with only those children that are Notable.

@@ -79,6 +79,9 @@ func (c *Client) sendRequest(ctx context.Context, r request) (*http.Response, er
 
 // sendWithoutTimeout is like sendRequest, but only ctx ends the request.
 func (c *Client) sendWithoutTimeout(ctx context.Context, r request) (*http.Response, error) {
+	if err := r.checkNames(); err != nil {
+		return nil, err
+	}
 	var sent atomic.Int32 // net/http itself repeats requests that have a key
 	res, err := c.sendToAnyNode(ctx, r, &sent)
 	if err != nil {

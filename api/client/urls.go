@@ -36,7 +36,7 @@ func (c *Client) RenewCertificate(ctx context.Context, host string) (apitype.Don
 // Requests returns the last requests that the children at or below path have received after since, the oldest first. If
 // node is not empty, it returns only those that this node has accepted.
 func (c *Client) Requests(ctx context.Context, path, node string, since time.Time, last int) ([]apitype.SiteRequest, error) {
-	query := url.Values{"path": {path}, "node": {node}, "last": {strconv.Itoa(last)}}
+	query := omitIfEmpty(url.Values{"path": {path}, "node": {node}, "last": {strconv.Itoa(last)}}, "node")
 	if !since.IsZero() {
 		query.Set("since", since.UTC().Format(time.RFC3339Nano))
 	}

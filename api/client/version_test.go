@@ -70,7 +70,7 @@ func TestOldNodeIsRefused(t *testing.T) {
 		"logs":     func(c *Client) error { return c.Logs(ctx, "a/b", LogOptions{Follow: true}, nil) },
 		"download": func(c *Client) error { return errorOf(c.Stream(ctx, http.MethodGet, "/v1/data", nil, "", nil)) },
 		"snapshot": func(c *Client) error { return c.SaveSnapshot(ctx, io.Discard) },
-		"exec":     func(c *Client) error { return errorOf(c.Exec(ctx, apitype.Exec{})) },
+		"exec":     func(c *Client) error { return errorOf(c.Exec(ctx, apitype.Exec{Path: "shop/web"})) },
 		"tunnel":   func(c *Client) error { return errorOf(c.Connect(ctx, "a/b")) },
 		"page":     func(c *Client) error { return errorOf(c.Page(httptest.NewRequest(http.MethodPost, "/ui/do", nil))) },
 	} {

@@ -63,7 +63,7 @@ func newApp(sig *signals.Handler, version string) *cli.App {
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "data", Usage: "use the node on this machine that has this data `DIR` (default: /var/lib/selfware) [$SELFWARE_DATA]"},
 			&cli.StringFlag{Name: "api", Usage: "use the node whose API is at this `URL`, host or host:port [$SELFWARE_API]"},
-			&cli.StringFlag{Name: "cluster", Usage: "use your login to the cluster with this `NAME` or id [$SELFWARE_CLUSTER]", Action: refuseEmptyCluster},
+			&cli.StringFlag{Name: "cluster", Usage: "use your login to the cluster with this `NAME` or id [$SELFWARE_CLUSTER]"},
 		},
 		Commands:                  commands,
 		HideHelpCommand:           true,
@@ -84,11 +84,3 @@ func applyCommandDefaults(commands []*cli.Command) {
 
 // wrapUsageError marks an error from parsing a flag's value as a mistake in the command line.
 func wrapUsageError(_ *cli.Context, err error, _ bool) error { return exit.Usagef("%v", err) }
-
-// refuseEmptyCluster keeps a script whose variable is unset from changing the current cluster instead.
-func refuseEmptyCluster(_ *cli.Context, name string) error {
-	if name == "" {
-		return exit.Usagef("flag --cluster needs a value")
-	}
-	return nil
-}

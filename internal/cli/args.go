@@ -13,7 +13,7 @@ import (
 // reorderArgs reorders a command line so that the flag package accepts all of it. That package stops at
 // the first positional argument and would treat all later flags as arguments. With reorderArgs, a
 // command's flags may stand anywhere after the command, and global flags anywhere at all; "--" ends the
-// flags. Unknown, duplicate, missing and excess words are refused here, with a suggestion if possible.
+// flags. Unknown, duplicate, missing, empty and excess words are refused here, with a suggestion if possible.
 func reorderArgs(app *cli.App, args []string) ([]string, error) {
 	app.Setup()
 	a := argParser{app: app, seenFlags: make(map[string]bool)}
@@ -37,6 +37,9 @@ func reorderArgs(app *cli.App, args []string) ([]string, error) {
 		return nil, err
 	}
 	if err := a.checkArgCount(); err != nil {
+		return nil, err
+	}
+	if err := a.checkArgsNotEmpty(); err != nil {
 		return nil, err
 	}
 	out := slices.Concat([]string{args[0]}, a.globalFlags, a.path, a.commandFlags)
@@ -166,6 +169,9 @@ func (a *argParser) parseFlag(word string) error {
 	}
 	text := "--" + name
 	if hasValue {
+		if err := a.checkFlagNotEmpty(name, value, global); err != nil {
+			return err
+		}
 		text += "=" + value
 	}
 	if global {

@@ -33,7 +33,7 @@ func TestNamedLogins(t *testing.T) {
 		{"stop shop/api", 1, "Using the cluster staging.\n"}, // it connects again to look up the path
 		{"nodes", 0, ""},
 		{change + " --cluster prd", 2, "staging and prod"},
-		{change + " --cluster=", 2, "needs a value"},
+		{change + " --cluster=", 2, "--cluster is empty"},
 		{change + " --cluster prod --data x", 2, "cannot use --cluster together"},
 		{"token --rotate --cluster prod", 2, "works on a data dir"},
 		{"login ssh://-V", 2, "as an SSH destination"},

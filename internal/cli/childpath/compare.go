@@ -24,11 +24,11 @@ func AreInLine(a, b string) bool { return paths.IsWithin(b, a) || paths.IsWithin
 // Set is a set of paths. A lookup takes the same time for any number of paths.
 type Set map[string]bool
 
-// NewSet returns the set of some paths, which may end with a slash.
+// NewSet returns the set of some paths.
 func NewSet(paths ...string) Set {
 	s := make(Set, len(paths))
 	for _, path := range paths {
-		s[strings.TrimSuffix(path, "/")] = true
+		s[path] = true
 	}
 	return s
 }

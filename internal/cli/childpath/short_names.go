@@ -144,11 +144,11 @@ func completePathArguments(c *cli.Context) ([]string, error) {
 		for _, child := range t.Children {
 			paths = append(paths, child.Path)
 		}
-		full, err := addSupervisorsToPath(strings.TrimSuffix(name, "/"), paths)
+		full, err := addSupervisorsToPath(name, paths)
 		if err != nil {
 			return nil, err
 		}
-		if full != strings.TrimSuffix(name, "/") {
+		if full != name {
 			args[i] = full + arg[len(name):]
 		}
 	}

@@ -22,7 +22,7 @@ func findPathArgument(c *cli.Context, cl *client.Client) (string, error) {
 	if !c.Args().Present() {
 		return "", nil
 	}
-	y, err := childpath.ReadByName(c, cl, func(path string) (apitype.Why, error) { return cl.Why(c.Context, strings.TrimSuffix(path, "/")) })
+	y, err := childpath.ReadByName(c, cl, func(path string) (apitype.Why, error) { return cl.Why(c.Context, path) })
 	return y.Child.Path, err
 }
 

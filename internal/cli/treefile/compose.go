@@ -82,9 +82,6 @@ func NewComposeInput(c *cli.Context, file string, data []byte, moreFiles []strin
 		ProjectName: c.String("project-name"), Profiles: c.StringSlice("profile"),
 		MoreFiles: slices.Clone(moreFiles), EnvFiles: slices.Clone(c.StringSlice("env-file")),
 	}
-	if c.IsSet("project-name") && flags.ProjectName == "" { // a script for staging would deploy to production
-		return nil, exit.Usagef("flag --project-name is empty")
-	}
 	for _, paths := range [][]string{flags.MoreFiles, flags.EnvFiles} {
 		for i := range paths {
 			var err error

@@ -21,7 +21,7 @@ func Explain(profile string, s tree.Spec, under string) (apitype.Explanation, er
 
 type explainInput struct {
 	Asked
-	Path string `query:"path" maxLength:"8192" doc:"Path of a worker, a supervisor or a tree; all trees if empty" example:"shop/web"`
+	Path string `query:"path" maxLength:"8192" doc:"Path of a worker, a supervisor or a tree. The default is all trees" example:"shop/web"`
 }
 
 func (s *Server) getExplanation(ctx context.Context, in *explainInput) (*answer[apitype.Explanation], error) {

@@ -62,7 +62,8 @@ func TestReference(t *testing.T) {
 	common := doc.common()
 	p.Add("Each route names the [role](security.md#who-may-do-what) that its caller must have. Anyone may use a route with the role `none`. " +
 		"Send a credential as `Authorization: Bearer CREDENTIAL`.")
-	p.Add("## Common parameters\n\nRequests that read accept `stale`. Requests that write accept the headers. The routes name the other parameters.")
+	p.Add("## Common parameters\n\nRequests that read accept `stale`. Requests that write accept the headers. The routes name the other parameters. " +
+		"An [empty name](nodes.md#empty-names) in a path, a parameter or a body is refused with status 400.")
 	var rows [][]string
 	for _, name := range slices.Sorted(maps.Keys(common)) {
 		rows = append(rows, []string{"`" + name + "`", common[name].In, describe("", common[name].Description, common[name].Schema)})

@@ -52,6 +52,10 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, p)
 		return
 	}
+	if p := checkNamesInURL(r); p != nil {
+		s.refuseUnadmitted(w, r, p)
+		return
+	}
 	dropInternalHeaders(r.Header)
 	r = withClientCaller(r)
 	k := s.kindOf(r)
@@ -61,6 +65,10 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.serveWithinLimits(w, r, k, sh, func(w http.ResponseWriter, j *bufferedRequest) {
+		if p := s.checkNamesInBody(j); p != nil {
+			writeProblem(w, p)
+			return
+		}
 		if j.kind == write {
 			j.setRequestID()
 		}
@@ -301,6 +309,7 @@ type routeRule struct {
 	role access.Role // the lowest role that may use the route
 	// wholeCluster is true if a caller with rights for only one tree may not use the route at all.
 	wholeCluster bool
+	hasJSONBody  bool
 }
 
 // ruleOf returns the rule of a route. A route without one is for administrators only.

@@ -243,7 +243,7 @@ func TestVerbs(t *testing.T) {
 	_, err = c.Verb(t.Context(), "stop", "shop/store", "n1")
 	wantCode(t, err, apitype.CodeBadRequest, "only move")
 	_, err = c.Verb(t.Context(), "stop", "", "")
-	wantCode(t, err, apitype.CodeBadRequest, "body.path")
+	wantCode(t, err, apitype.CodeBadRequest, "the field path is empty")
 	must(c.Verb(t.Context(), "stop", "shop/web", ""))(t)
 	_, err = c.Verb(t.Context(), "start", "shop/web/api", "")
 	wantCode(t, err, apitype.CodeRefused, "start it first")
