@@ -41,7 +41,10 @@ func listNamedPools(t *core.Tree) (paths []string) {
 func poolAddressOf(t *core.Tree, a tree.Address, isLingering bool) link.Address {
 	a.Pool, a.Publish, a.EachNode = a.Path, 0, false
 	_, hasRollout := t.Rollout()
-	return link.Address{Address: a, Wanted: true, Lingering: isLingering, Updating: a.HoldForUpdate && hasRollout, DefaultDrain: defaultDrainOf(t.Spec())}
+	return link.Address{
+		Address: a, Wanted: true, Lingering: isLingering, Updating: a.HoldForUpdate && hasRollout,
+		DefaultDrain: defaultDrainOf(t.Spec()), IsClosedToContainers: t.Spec().HasLevel9Rules,
+	}
 }
 
 // listAllNamed takes the pools from the addresses. It returns the paths of their instances, and of those that were sent before.

@@ -88,6 +88,26 @@ func TestDrainedNodesAreAnnounced(t *testing.T) {
 	}
 }
 
+func TestNodesLearnThatAnApplyClosesPortsToContainers(t *testing.T) {
+	s, l := statetest.New(t), new(leader)
+	apply := func() fsm.Command {
+		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree.Spec{Name: "t", Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(), Children: []tree.ChildSpec{
+			{ID: "a", RestartType: tree.Permanent, Program: &tree.Program{Argv: []string{"a"}, Ports: []tree.Port{{Name: "p", At: 80}}}},
+		}}}
+	}
+	addressesAfter := func(cmds ...fsm.Command) link.Addresses {
+		s.Apply(cmds...)
+		paths, nodes := s.M.TakeChanged()
+		s.M.View(func(v fsm.View) { l.sendPorts(v, paths, nodes) })
+		return l.ports.addresses
+	}
+	before := addressesAfter(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 8}}, apply(), fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 9}})
+	after := addressesAfter(apply())
+	if before.List[0].IsClosedToContainers || !after.List[0].IsClosedToContainers || before.Sum == after.Sum {
+		t.Errorf("the addresses are %+v after the upgrade, and %+v after an apply of the same file", before, after)
+	}
+}
+
 func TestEachNodeChildHasRouteWhileNodeIsDrained(t *testing.T) {
 	s, l := statetest.New(t), new(leader)
 	spec := tree.Spec{Name: "t", Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(), Children: []tree.ChildSpec{

@@ -22,6 +22,17 @@ const patience = 5 * time.Second
 type Port struct {
 	IsUDP  bool
 	Number uint16
+	// AdmitsContainers is true for the ports of a tree without tree.Spec.HasLevel9Rules.
+	AdmitsContainers bool
+}
+
+// Plan is all that a filter must do.
+type Plan struct {
+	// Ports are closed to all other machines but the Members.
+	Ports   []Port
+	Members []netip.Addr
+	// MarksContainers keeps the table even without Ports, because other nodes have ports that are closed to containers.
+	MarksContainers bool
 }
 
 // Filter closes the ports of one node.
@@ -29,8 +40,9 @@ type Filter struct {
 	table table
 	wake  chan struct{} // capacity 1
 
-	mu     sync.Mutex
-	wanted content
+	mu              sync.Mutex
+	wanted          content
+	marksContainers bool // see Plan
 	// isComplete is true once Replace has been called. Until then, wanted is added to what an earlier agent has left.
 	isComplete bool
 	// queued stands for the calls of Add that Run has not seen yet, and inFlight for those that it is working on. Each is nil if
@@ -60,14 +72,14 @@ func (f *Filter) Add(ports []Port) {
 	wait.Wake(f.wake)
 }
 
-// Replace closes exactly these ports, to all other machines but the members. It does not block.
-func (f *Filter) Replace(ports []Port, members []netip.Addr) {
+// Replace closes exactly the ports of a plan. It does not block.
+func (f *Filter) Replace(plan Plan) {
 	wanted := make(content)
-	wanted.addPorts(ports)
-	wanted.addMembers(members)
+	wanted.addPorts(plan.Ports)
+	wanted.addMembers(plan.Members)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.wanted, f.isComplete = wanted, true
+	f.wanted, f.marksContainers, f.isComplete = wanted, plan.MarksContainers, true
 	wait.Wake(f.wake)
 }
 
@@ -130,12 +142,12 @@ func (f *Filter) Run(ctx context.Context) {
 	}
 }
 
-// applyWanted makes the table match f.wanted. It returns false if it has failed, or has left a table without ports.
+// applyWanted makes the table match f.wanted. It returns false if it has failed, or has left a table that is not needed.
 func (f *Filter) applyWanted(mayRemoveTable bool) (isSettled bool) {
 	next := make(content)
 	f.mu.Lock()
 	next.addContent(f.wanted)
-	isComplete := f.isComplete
+	isComplete, marksContainers := f.isComplete, f.marksContainers
 	f.queued, f.inFlight, f.busySince = nil, f.queued, time.Now()
 	f.mu.Unlock()
 
@@ -143,20 +155,24 @@ func (f *Filter) applyWanted(mayRemoveTable bool) (isSettled bool) {
 	if !isComplete {
 		next.addContent(f.table.applied)
 	}
-	err := f.table.setContent(next)
-	if !next.hasPorts() && mayRemoveTable {
+	isNeeded := next.hasPorts() || marksContainers
+	err := f.table.setContent(next, isNeeded)
+	if !isNeeded && mayRemoveTable {
 		f.table.removeTable()
 		err = nil
 	}
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.fault, f.busySince = err, time.Time{}
+	f.fault, f.busySince = nil, time.Time{}
+	if next.hasPorts() { // a node without ports exposes none, and may well lack the rights for a table
+		f.fault = err
+	}
 	if f.inFlight != nil {
 		close(f.inFlight)
 		f.inFlight = nil
 	}
-	return err == nil && (next.hasPorts() || f.table.owned == nil)
+	return err == nil && (isNeeded || f.table.owned == nil)
 }
 
 // Close releases the table, and leaves it to the keeper. Run must have returned.

@@ -224,14 +224,11 @@ func TestClosedPortAdmitsOnlyTheCluster(t *testing.T) {
 	l.runShell(l.machine, "nft flush ruleset")
 	l.wantClosed(3000)
 
-	f.Replace(bothProtocols(3000), neighbourAddresses)
+	f.Replace(Plan{Ports: bothProtocols(3000), Members: neighbourAddresses})
 	l.wantOpen(3000)
-	f.Replace(bothProtocols(3000), nil) // the neighbour has left the cluster
+	f.Replace(Plan{Ports: bothProtocols(3000)}) // the neighbour has left the cluster
 	l.closePorts(f, bothProtocols(3001))
 	l.wantClosed(3000)
-
-	l.runShell(l.machine, "ip link set eth0 down; ip link set eth0 name selfware0 up; ip address add 2001:db8::1/64 dev selfware0 nodad")
-	l.wantOpen(3000) // as a container does, through its uplink
 }
 
 func TestOutgoingConnectionMayUseClosedPort(t *testing.T) {
@@ -286,7 +283,7 @@ func TestTableOutlivesAgentsAndEndsWithKeeper(t *testing.T) {
 	l.closePorts(next, bothProtocols(3001))
 	l.wantClosed(3000)
 	l.wantClosed(3001)
-	next.Replace(bothProtocols(3001), nil)
+	next.Replace(Plan{Ports: bothProtocols(3001)})
 	l.wantOpen(3000)
 	stop()
 	keeper.Drop(socketFile)
@@ -299,7 +296,7 @@ func TestNodesOfOneMachineKeepTheirOwnPorts(t *testing.T) {
 	b, _ := l.startAgent(new(fakeKeeper))
 	l.closePorts(a, bothProtocols(3000))
 	l.closePorts(b, bothProtocols(3001))
-	a.Replace(nil, neighbourAddresses)
+	a.Replace(Plan{Members: neighbourAddresses})
 	l.wantOpen(3000)
 	l.wantClosed(3001)
 	poll.Until(t, "the removal of the empty table", func() bool { return strings.Count(l.listRules(), "table ") == 1 })

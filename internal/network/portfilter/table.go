@@ -35,6 +35,11 @@ func (t *table) adoptInherited() {
 	socket := t.inherited
 	t.inherited = nil
 	owned, err := nftable.Adopt(nftables.TableFamilyINet, socket)
+	if err == nil { // the table of an earlier version lacks some sets
+		b := owned.NewBatch()
+		addSets(b)
+		err = b.Commit()
+	}
 	applied := make(content)
 	for set := range keyTypes {
 		if err == nil {
@@ -48,10 +53,16 @@ func (t *table) adoptInherited() {
 	t.owned, t.applied, t.isStored = owned, applied, true
 }
 
-// setContent changes the table in one transaction. It creates the table if there are ports to close.
-func (t *table) setContent(next content) (err error) {
+func addSets(b *nftable.Batch) {
+	for set, key := range keyTypes {
+		b.AddSet(set, key)
+	}
+}
+
+// setContent changes the table in one transaction. It creates the table if isNeeded is true.
+func (t *table) setContent(next content, isNeeded bool) (err error) {
 	if t.owned == nil {
-		if !next.hasPorts() {
+		if !isNeeded {
 			return nil
 		}
 		if t.owned, err = nftable.Create(nftables.TableFamilyINet, nftable.NamePrefix+"_ports"); err != nil {
@@ -60,10 +71,9 @@ func (t *table) setContent(next content) (err error) {
 	}
 	b := t.owned.NewBatch()
 	if hasUDP := len(next[udpSet]) > 0; !t.hasRules || hasUDP != (len(t.applied[udpSet]) > 0) {
-		for set, key := range keyTypes {
-			b.AddSet(set, key)
-		}
-		b.SetChain(buildChain(hasUDP))
+		addSets(b)
+		b.SetChain(buildClosingChain(hasUDP))
+		b.SetChain(buildMarkingChain())
 	}
 	for set := range keyTypes {
 		b.UpdateSet(set, t.applied[set], next[set])

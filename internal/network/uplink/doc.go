@@ -2,7 +2,8 @@
 // changes the machine's interfaces and forwarding settings, and the firewalls of other programs.
 //
 // Each node has a veth pair with a /30 from 198.19.0.0/17, and an nftables table that masquerades it. The table ends with
-// its socket (see package nftable), so an uplink is in use exactly as long as its table exists.
+// its socket (see package nftable), so an uplink is in use exactly as long as its table exists. The table also marks the
+// containers' packets, so that other nodes keep them from their closed ports (see package portfilter).
 //
 // The nodes of one network namespace share the rest, and the last node to leave undoes it:
 //

@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nftable"
+	"github.com/selfware/selfware/internal/network/portfilter"
 )
 
 type rule = nftable.Rule
@@ -31,6 +32,7 @@ func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []nft
 	guard := []rule{
 		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), clampSegmentSize()),
 		slices.Concat(nftable.MatchName(expr.MetaKeyOIFNAME, uplink), clampSegmentSize()),
+		slices.Concat(nftable.MatchName(expr.MetaKeyIIFNAME, uplink), portfilter.MarkAsContainer()),
 		slices.Concat(matchConnection(expr.CtKeySTATE, expr.CtStateBitESTABLISHED|expr.CtStateBitRELATED), accept),
 		slices.Concat(nftable.MatchName(expr.MetaKeyOIFNAME, uplink), drop),
 		slices.Concat(matchConnection(expr.CtKeySTATUS, statusDNAT), accept),

@@ -10,12 +10,12 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file decides which ports of the machine are closed to machines outside the cluster.
+// This file decides which ports of the machine are closed to containers, and to machines outside the cluster.
 
 // Filter is implemented by *portfilter.Filter. Its methods do not block.
 type Filter interface {
 	Add([]portfilter.Port)
-	Replace(ports []portfilter.Port, members []netip.Addr)
+	Replace(portfilter.Plan)
 }
 
 // filterState is guarded by Controller.mu.
@@ -24,6 +24,10 @@ type filterState struct {
 	// openListens has the fixed ports that stay open, and published the numbers that the relay needs open.
 	openListens map[numberInTree]bool
 	published   map[int]bool
+	// admitsContainers has the trees whose ports stay open to containers. The ports of a tree that is not known yet are closed.
+	admitsContainers map[string]bool
+	// hasPrivatePorts is true if some node may have a port that is closed to containers.
+	hasPrivatePorts bool
 	// ownMembers is the last result of Config.Members.
 	ownMembers []string
 }
@@ -36,7 +40,13 @@ type numberInTree struct {
 // indexAddresses takes the ports that stay open from a new list of addresses.
 func (f *filterState) indexAddresses(list []link.Address) {
 	f.openListens, f.published = make(map[numberInTree]bool), make(map[int]bool)
+	f.admitsContainers, f.hasPrivatePorts = make(map[string]bool), false
 	for _, a := range list {
+		if !a.IsClosedToContainers {
+			f.admitsContainers[tree.TreeName(a.Path)] = true
+		} else if a.Inside == 0 {
+			f.hasPrivatePorts = true
+		}
 		if a.Listen != 0 && !a.ClosesListen {
 			f.openListens[numberInTree{tree.TreeName(a.Path), a.Listen}] = true
 		}
@@ -58,9 +68,10 @@ func (c *Controller) portsToClose(x *run) (ports []portfilter.Port) {
 	if x.Netns != "" {
 		return nil
 	}
+	admitsContainers := c.filter.admitsContainers[tree.TreeName(x.Path)]
 	for _, p := range x.Listens() {
 		if !c.staysOpen(x, p) {
-			ports = append(ports, portfilter.Port{IsUDP: p.Network == "udp", Number: uint16(p.Number)})
+			ports = append(ports, portfilter.Port{IsUDP: p.Network == "udp", Number: uint16(p.Number), AdmitsContainers: admitsContainers})
 		}
 	}
 	return ports
@@ -108,7 +119,8 @@ func (c *Controller) updateFilter() {
 			members = append(members, addr.Addr().Unmap())
 		}
 	}
-	c.cfg.Filter.Replace(ports, members)
+	spansMachines := slices.ContainsFunc(members, func(addr netip.Addr) bool { return addr != members[0] })
+	c.cfg.Filter.Replace(portfilter.Plan{Ports: ports, Members: members, MarksContainers: c.filter.hasPrivatePorts && spansMachines})
 }
 
 // hasMembersFromLeader reports whether a leader has named the members. The caller holds mu.

@@ -24,13 +24,14 @@ func (emptyMachine) Listener(sockets.Port) string      { return "" }
 func (emptyMachine) Serves(tree.Ref) bool              { return true }
 
 type recordingFilter struct {
-	ports   []portfilter.Port
-	members []netip.Addr
+	ports           []portfilter.Port
+	members         []netip.Addr
+	marksContainers bool
 }
 
 func (f *recordingFilter) Add(ports []portfilter.Port) { f.ports = append(f.ports, ports...) }
-func (f *recordingFilter) Replace(ports []portfilter.Port, members []netip.Addr) {
-	f.ports, f.members = ports, members
+func (f *recordingFilter) Replace(plan portfilter.Plan) {
+	f.ports, f.members, f.marksContainers = plan.Ports, plan.Members, plan.MarksContainers
 }
 
 // filterTest is a controller with its filter.
@@ -53,7 +54,10 @@ func (c filterTest) adoptWeb(ports ...tree.Port) {
 }
 
 func (c filterTest) declare(path string, port tree.Port, closesListen bool) {
-	list := []link.Address{{Path: path, Port: port, ClosesListen: closesListen}}
+	c.learnAddresses(link.Address{Path: path, Port: port, ClosesListen: closesListen, IsClosedToContainers: true})
+}
+
+func (c filterTest) learnAddresses(list ...link.Address) {
 	c.Learn(&link.Down{Ports: &link.PortsDown{Addresses: &link.Addresses{Sum: fmt.Sprint(list), List: list}}})
 	c.updateFilter()
 }
@@ -91,6 +95,45 @@ func TestFixedPortOfEarlierVersionClosesAtNextApply(t *testing.T) {
 	c.wantClosed("after the apply", portfilter.Port{Number: 25565}, chosen)
 	c.declare(webRef.Path, tree.Port{Name: "game", At: 1, Publish: 25565}, true)
 	c.wantClosed("while an update publishes the number", chosen)
+}
+
+func TestPortClosesToContainersAtNextApplyOfItsTree(t *testing.T) {
+	c, port := newFilterTest(t), tree.Port{Name: "http", At: 1}
+	if _, _, _, err := c.Open(webRef, &tree.Program{Ports: []tree.Port{port}}, fence.Token{}); err != nil {
+		t.Fatal(err)
+	}
+	closed := portfilter.Port{Number: FirstPort + 1}
+	c.wantClosed("while the agent knows no addresses", closed)
+	other := link.Address{Path: "blog/web", Port: tree.Port{At: 2}, IsClosedToContainers: true}
+	c.learnAddresses(other, link.Address{Path: webRef.Path, Port: port})
+	c.wantClosed("after the apply of another tree", portfilter.Port{Number: closed.Number, AdmitsContainers: true})
+	c.learnAddresses(other, link.Address{Path: webRef.Path, Port: port, IsClosedToContainers: true})
+	c.wantClosed("after the apply", closed)
+	c.learnAddresses(other)
+	c.wantClosed("while the program of a deleted tree stops", closed)
+}
+
+func TestNodeWithoutPortsMarksContainersOnlyForOtherMachines(t *testing.T) {
+	program := link.Address{Path: webRef.Path, Port: tree.Port{At: 1}, IsClosedToContainers: true}
+	container, earlier := program, program
+	container.Inside, earlier.IsClosedToContainers = 80, false
+	for name, test := range map[string]struct {
+		address   link.Address
+		otherNode string
+		want      bool
+	}{
+		"a program":           {program, "10.0.0.2:7401", true},
+		"on the same machine": {program, "10.0.0.1:7411", false},
+		"a container":         {container, "10.0.0.2:7401", false},
+		"a tree from level 8": {earlier, "10.0.0.2:7401", false},
+	} {
+		c := newFilterTest(t)
+		c.Learn(&link.Down{Ports: &link.PortsDown{Absent: &link.Absent{Members: []string{"10.0.0.1:7401", test.otherNode}}}})
+		c.learnAddresses(test.address)
+		if c.record.marksContainers != test.want {
+			t.Errorf("%s: MarksContainers is %v", name, c.record.marksContainers)
+		}
+	}
 }
 
 func TestPortThatAnotherChildPublishesOpensOnlyIfThatIsSafe(t *testing.T) {

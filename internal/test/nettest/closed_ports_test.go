@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -71,4 +72,72 @@ children:
 		s.Stop(s.Nodes[0])
 		s.waitForSameText("n1 after it has stopped", before, func() string { return s.runShell(n1, describeMachine) })
 	})
+}
+
+func TestContainersReachNoClosedPort(t *testing.T) {
+	needSuite(t)
+	runOnSite(t, 2, func(s *site) {
+		const secondAddress = lanPrefix + "101"
+		n1, n2 := machineOf(s.Nodes[0]), machineOf(s.Nodes[1])
+		s.runShell(n1, "ip address add "+secondAddress+"/24 dev eth0")
+		s.serveOn(n1) // selfware does not own this port
+		s.applyWitnesses("blog", "id: near, nodes: [n1]", "id: far, nodes: [n2]", "id: host, nodes: [n2], network: host, run: sleep 1d")
+		clients := []host{s.findContainer("blog/near"), s.findContainer("blog/far"), s.addDockerContainer(n1), s.addDockerContainer(n2)}
+		self, _ := os.Executable()
+		s.Submit(fmt.Sprintf(`name: shop
+children:
+  - id: web
+    nodes: [n1]
+    run: [sh, -c, 'echo $PORT >%s/port; exec %s witness $PORT 7000']
+    ports: {main: {at: 8000, publish: 80, protocol: both}, fixed: {at: 8001, listen: 7000, protocol: both}}
+`, s.shared, self))
+		s.waitUntilRunning("shop")
+		readPort := func() string {
+			port, _ := os.ReadFile(s.shared + "/port")
+			return strings.TrimSpace(string(port))
+		}
+		wantClosed := func(when string) {
+			t.Helper()
+			var forbidden []route
+			for _, port := range []string{readPort(), "7000"} {
+				s.wantClient(n2, n1.addr+":"+port, n2.addr)
+				for _, client := range clients {
+					for _, ip := range []string{n1.addr, secondAddress, netmap.Machine.String()} {
+						forbidden = append(forbidden, route{client: client, address: ip + ":" + port})
+					}
+				}
+			}
+			for _, client := range clients {
+				s.waitForOutside(client, n1)
+				s.wantClient(client, joinPort(n1.addr, 80), "198.19.255.2")
+			}
+			s.requireUnreachable("P27: "+when, forbidden...)
+		}
+		wantClosed("at first")
+		s.wantClient(s.findContainer("blog/host"), joinPort(n1.addr, 7000), n2.addr)
+
+		s.applyWitnesses("admin", `id: user, nodes: [n2], uses: {WEB: "shop/web:fixed"}, hosts: {web: shop/web}`)
+		s.wantClient(s.findContainer("admin/user"), "web:8001", "127.0.0.1")
+
+		previous := readPort()
+		s.operate("restart", "shop/web")
+		poll.Until(t, "the next run", func() bool { return readPort() != "" && readPort() != previous })
+		wantClosed("after a restart")
+
+		for _, n := range s.Nodes {
+			s.operate("pause-node", n.Name) // a busy machine may take an agent's absence for the loss of its node
+			s.KillAgent(n)
+			wantClosed("after the agent of " + n.Name + " was killed")
+			s.Settled()
+		}
+	})
+}
+
+// addDockerContainer connects a new host to a machine as Docker's default network does.
+func (s *site) addDockerContainer(machine host) host {
+	container := s.addHost(machine, "docker0", "203.0.113.1")
+	container.name = "Docker's container on " + machine.name
+	s.runShell(machine, `ip address add 203.0.113.254/24 dev docker0; echo 1 >/proc/sys/net/ipv4/ip_forward
+		nft 'table ip docker { chain out { type nat hook postrouting priority srcnat; iifname docker0 masquerade; }; }'`)
+	return container
 }

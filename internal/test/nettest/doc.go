@@ -16,6 +16,7 @@
 //   - A closed UDP port, a killed wireguard-go, and a rotation of the keys.
 //   - Names after a move, "ready: listening", "forward" and "network: host".
 //   - That only published ports are open to other machines, and which address their clients have.
+//   - That no container reaches a closed port, on its own node or on another.
 //   - 50 deploys beside a database, on disks that have the bytes or the inodes for four images.
 //   - That nothing is left after 1,000 restarts, and after a node has stopped or was killed.
 //

@@ -229,6 +229,7 @@ var bugs = []bug{
 	{name: "node-not-protected", promise: "P26", what: "the keeper and the agent have no precedence over the children", pkg: "jepsen-lite", test: "TestLoadRun", says: "undisturbed   P26      NOT VALID", budget: 10 * time.Minute},
 	bug{name: "client-address-not-marked", what: "a container sees the router instead of the relay's client"}.inNetworkSuite("TestExactBytesAndRealAddresses"),
 	bug{name: "tree-not-checked", what: "a container reaches the containers of other trees"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
+	bug{name: "container-not-marked", what: "a container reaches the closed ports of other nodes"}.inNetworkSuite("TestContainersReachNoClosedPort"),
 	bug{name: "forwarding-not-guarded", what: "the machine forwards packets for other machines"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
 
 	{name: "stop-ignores-requests", promise: "P31", what: "a planned stop does not wait for the requests to a URL", pkg: "internal/relay", test: "TestPlannedStopsFailNoRequest", says: "P31: "},
