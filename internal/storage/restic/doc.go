@@ -12,6 +12,7 @@
 //   - A file cannot be read: the incomplete snapshot is removed, and Store fails.
 //   - The repository hangs: restic is ended when it makes no progress.
 //   - The repository is missing or has another id: Store fails with ErrOtherRepository.
+//   - The disk of a new repository is not mounted: Store and List fail if the parent of its folder is missing.
 //   - The repository is damaged: Store reports that, and removes no snapshots.
 //   - The repository is append-only: Store succeeds, and reports that expired snapshots stay.
 package restic

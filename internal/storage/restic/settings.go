@@ -104,9 +104,20 @@ func (c Client) newCommand(call call) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	var files []*os.File
-	ssh := "ssh -o BatchMode=yes"
-	if call.logsSSH {
+	ssh, files, err := c.prepareSSH(call.logsSSH)
+	if err != nil {
+		return nil, err
+	}
+	script := `exec restic "$@" "--option=sftp.command=` + ssh + ` -s $0 sftp"`
+	cmd := exec.Command("/bin/sh", append([]string{"-c", script, destination}, args...)...)
+	cmd.ExtraFiles = files
+	return cmd, nil
+}
+
+// prepareSSH returns ssh with its options, as a part of a shell script, and the files that the shell must inherit.
+func (c Client) prepareSSH(logsSSH bool) (ssh string, files []*os.File, err error) {
+	ssh = "ssh -o BatchMode=yes"
+	if logsSSH {
 		ssh += " -E /proc/$$/fd/2"
 	}
 	for _, s := range sshFiles {
@@ -116,15 +127,12 @@ func (c Client) newCommand(call call) (*exec.Cmd, error) {
 		f, err := newMemoryFile(strings.ReplaceAll(c.valueOf(s.variable), "\r", "") + "\n")
 		if err != nil {
 			closeFiles(files)
-			return nil, fmt.Errorf("cannot pass %s to ssh: %w", s.variable, err)
+			return "", nil, fmt.Errorf("cannot pass %s to ssh: %w", s.variable, err)
 		}
 		files = append(files, f)
 		ssh += fmt.Sprintf(" %s/proc/$$/fd/%d", s.options, unix.Stderr+len(files))
 	}
-	script := `exec restic "$@" "--option=sftp.command=` + ssh + ` -s $0 sftp"`
-	cmd := exec.Command("/bin/sh", append([]string{"-c", script, destination}, args...)...)
-	cmd.ExtraFiles = files
-	return cmd, nil
+	return ssh, files, nil
 }
 
 // sshDestination returns the arguments of ssh for sftp:user@host:path or sftp://user@host:port/path.

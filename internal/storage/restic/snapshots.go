@@ -127,6 +127,9 @@ func (c Client) listAll(ctx context.Context, treeName string, p patience) (all [
 func (c Client) List(ctx context.Context, treeName string) ([][]Snapshot, error) {
 	all, err := c.listAll(ctx, treeName, shortPatience)
 	if resticSaysNoRepository(err) {
+		if err := c.checkParentFolder(ctx); err != nil { // a disk that is not mounted may have backups
+			return nil, err
+		}
 		if c.MayBeMissing {
 			return nil, nil
 		}

@@ -68,11 +68,15 @@ func (c Client) Store(ctx context.Context, sources []Source) (found repostate.St
 	return found, ctx.Err()
 }
 
-// openOrCreate returns the id of the repository. It creates a missing repository only if the Task expects none.
+// openOrCreate returns the id of the repository. It creates a missing repository only if the Task expects none, and
+// only in a folder whose parent exists.
 func (c Client) openOrCreate(ctx context.Context) (string, error) {
 	id, err := c.readID(ctx)
 	switch isMissing := resticSaysNoRepository(err); {
 	case isMissing && c.Task.ID == "":
+		if err := c.checkParentFolder(ctx); err != nil {
+			return "", fmt.Errorf("cannot create the repository: %w", err)
+		}
 		if _, err := c.run(ctx, call{args: []string{"init"}, patience: shortPatience}); err != nil {
 			return "", err
 		}
