@@ -19,7 +19,7 @@ func TestImportPinsToTheNodeOfThisMachine(t *testing.T) {
 		"--data d import --node n7 -": "nodes: [n7]",
 		"--data none import -":        "import again with --node NAME",
 	} {
-		r := runBinary(t, dir, "[Service]\nExecStart=/bin/app\nStateDirectory=app\n", strings.Fields(line)...)
+		r := runBinary(t, dir, "[Service]\nExecStart=/bin/app\n", strings.Fields(line)...)
 		if !strings.Contains(r.out+r.err, want) {
 			t.Errorf("%s: got %+v, want %q", line, r, want)
 		}

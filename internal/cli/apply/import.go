@@ -27,8 +27,8 @@ func ImportCommand() *cli.Command {
 		Description: "   FILE is a systemd service or timer, a supervisord configuration, a Procfile, a compose file,\n" +
 			"   a pm2 ecosystem file in JSON or a crontab. Use - for standard input. The tree file is printed,\n" +
 			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.\n\n" +
-			"   A program with a StateDirectory, or with a path such as /var/lib/app or /opt/app/data, is pinned\n" +
-			"   to the node on this machine, or to the one that --node names, so that it never starts without its data.\n\n" +
+			"   Each program without an image is pinned to the node on this machine, or to the one that --node names, so\n" +
+			"   that it never starts without its data. A comment in the file says how to let it run on any node.\n\n" +
 			"   Each service of a compose file becomes a child that runs its image, with its\n" +
 			"   ports, host names, volumes and health check. Save the tree file beside the compose file. Its first\n" +
 			"   comments say what to do before you apply it, such as building images and copying data.\n\n" +
@@ -38,7 +38,7 @@ func ImportCommand() *cli.Command {
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},
 			&cli.StringFlag{Name: "instance", Usage: "`NAME` of the instance, for a systemd template such as postgresql@.service"},
 			&cli.StringFlag{Name: "env", Usage: "`NAME` of a pm2 environment; for example, production adds the variables of env_production"},
-			&cli.StringFlag{Name: "node", Usage: "`NAME` of the node that has the data of the programs (default: the node on this machine)"},
+			&cli.StringFlag{Name: "node", Usage: "`NAME` of the node to which the programs are pinned (default: the node on this machine)"},
 			&cli.BoolFlag{Name: "flat", DisableDefaultText: true, Usage: "convert a Compose file as apply does: with x-selfware, and with starts_after instead of stages"},
 			&cli.StringSliceFlag{Name: "merge", Aliases: []string{"f"}, Usage: "with --flat: merge this Compose `FILE` too; may be given several times"},
 		}, treefile.ComposeFlags()...),

@@ -18,7 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/flags"
 )
 
-// This file finds the node to which an imported program with data on this machine is pinned.
+// This file finds the node to which an imported program is pinned.
 
 // localNodeTimeout limits the wait for the node of this machine to give its name.
 const localNodeTimeout = 3 * time.Second

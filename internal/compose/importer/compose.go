@@ -234,7 +234,6 @@ func (s *composeService) convertToChild() {
 	} else {
 		s.convertProcess()
 		s.convertReplicas()
-		s.noteMountedData()
 	}
 	if profiles := s.takeSetting("profiles"); !s.IsEnabled {
 		s.c.dormant = true

@@ -134,7 +134,7 @@ var unsupportedImageCases = []imageCase{
 
 // importImageCase returns the result for a case. In its text, each run of white space is one space.
 func importImageCase(t *testing.T, dir string, c imageCase) Result {
-	result, err := Import(filepath.Join(dir, "compose.yaml"), []byte(c.composeFile()), Options{})
+	result, err := Import(filepath.Join(dir, "compose.yaml"), []byte(c.composeFile()), Options{Node: "n1"})
 	if err != nil {
 		t.Fatalf("%s: %v", c.keys, err)
 	}

@@ -4,29 +4,15 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file finds the data that a service has on its machine, outside the cluster's volumes. See also pins.go.
 
-// noteMountedData records what a service without an image mounts from the machine.
-func (s *composeService) noteMountedData() {
-	for _, m := range s.Mounts {
-		switch {
-		case !m.IsBind, composedata.IsMachineOnly(m.Source):
-		case len(findPathsBelow(dataRoots, m.Source)) > 0:
-			s.c.dataFolders = append(s.c.dataFolders, m.Source)
-		case !m.IsReadOnly:
-			s.c.machinePaths = append(s.c.machinePaths, m.Source)
-		}
-	}
-}
-
 // pinFlatService pins a service with data on the machine for apply, unless its x-selfware decides about its moves. A running
 // service keeps the nodes that it has, wherever the command runs, because other nodes would restart it.
 func (s *composeService) pinFlatService(findNode func() (string, error)) {
-	data, _ := s.c.findData(envFiles{src: s.p.src, byName: make(map[string]envFile)})
+	data, _ := s.c.findDataInHostMounts()
 	isDecided := s.hasOwnKey("move_after") && s.c.valueOf("move_after") != "never" || s.c.valueOf("each_node") == "true"
 	if len(data) == 0 || isDecided {
 		return
@@ -117,6 +103,6 @@ func (s *composeService) findRunningChild() *tree.ChildSpec {
 // hasDataOnMachine reports whether a running program may have data on its machine already.
 func hasDataOnMachine(p *tree.Program) bool {
 	return p.Container == nil || slices.ContainsFunc(p.Container.Mounts, func(m tree.Mount) bool {
-		return m.Host != "" && (!m.ReadOnly || len(findPathsBelow(dataRoots, m.Host)) > 0)
+		return m.Host != "" && (!m.ReadOnly || isInDataRoot(m.Host))
 	})
 }

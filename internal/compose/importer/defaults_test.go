@@ -23,7 +23,7 @@ func TestDefaultsKeepTheMeaningOfSettings(t *testing.T) {
 		{"compose", service + "env_file: app.env", "env_format: compose", "expand"},
 		{"compose", service + "env_file: [{path: app.env, format: raw}]", "env_format: plain", "expand"},
 		{"compose", service + "deploy: {replicas: 2, update_config: {failure_action: pause}}", "auto_revert: false", "not carried over"},
-		{"compose", service + "deploy: {update_config: {order: start-first, monitor: 5s}}", "order: start_first", "not carried over"},
+		{"compose", service + "deploy: {update_config: {order: start-first, monitor: 5s}}", "min_ready: 5s", "not carried over"},
 	} {
 		text, s := imported(t, "-", c.text, Options{Format: c.format})
 		if firstWorker(s).Program.ExpandEnv || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) {

@@ -86,8 +86,6 @@ type child struct {
 	isPortable     bool       // it must not depend on the limits of this machine
 	isUnneeded     bool       // leftOutBecause is no fault
 	hosts          []hostName // further host names of a child with an image
-	dataFolders    []string   // the source says that these folders of the machine have its data
-	machinePaths   []string   // further paths of the machine that it uses, and that its keys may not show
 	// The restart policy that the child needs from its supervisor; zero for the default.
 	backoff tree.Backoff
 	window  time.Duration

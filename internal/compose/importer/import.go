@@ -33,7 +33,7 @@ type Options struct {
 	Instance string
 	// Env chooses one of pm2's env_NAME.
 	Env string
-	// Node is the name of the node that has the data of the programs. Without it, the host name is used, with a warning.
+	// Node is the name of the node on the machine where the programs have run. Without it, the host name is used, with a warning.
 	Node string
 }
 
@@ -105,7 +105,7 @@ func convertFile(path string, data []byte, o Options) (Result, error) {
 		return Result{}, err
 	}
 	d.name = cmp.Or(o.Name, toIdentifier(d.name))
-	d.pinChildrenWithData(src)
+	d.pinChildren(src)
 	return d.validateAndRender()
 }
 

@@ -2,7 +2,6 @@ package importer
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,45 +20,23 @@ func firstWorker(s tree.Spec) tree.ChildSpec {
 	return c
 }
 
-func TestProgramWithDataIsPinned(t *testing.T) {
+func TestProgramsAndContainersWithDataArePinned(t *testing.T) {
 	const pinned, unsure, free = "pinned", "unsure", "free"
 	unit, program := smallest["systemd"], smallest["supervisord"]
-	dir := writeProject(t, map[string]string{"data.env": "# /srv\nDB=/var/lib/notes/db\n", "opt.env": "DB=/opt/a\n", "plain.env": "# /var/lib/notes\nPATH=/var/lib/snapd/bin\n"})
-	must(t, os.Symlink("/var/lib", filepath.Join(dir, "link")))
 	for _, c := range []struct{ format, text, want string }{
-		{"systemd", unit + "StateDirectory=notes", pinned},
-		{"systemd", unit + "StateDirectory=notes\n[Install]\nWantedBy=default.target", pinned},
-		{"systemd", unit + "StateDirectory=notes\n[Timer]\nOnCalendar=daily", pinned},
-		{"systemd", unit + "WorkingDirectory=-/var/lib/notes/", pinned},
-		{"systemd", unit + "WorkingDirectory=" + dir + "/link", pinned},
-		{"systemd", unit + "ReadWritePaths=/run/notes -/var/mail", pinned},
-		{"systemd", unit + "Environment=DB=sqlite:////var/lib/notes/db", pinned},
-		{"systemd", unit + "EnvironmentFile=-" + dir + "/data.env", pinned},
-		{"systemd", unit + "ExecStartPre=/bin/mkdir -p %S/notes", pinned},
-		{"systemd", "[Service]\nExecStart=/bin/app -d/var/spool/notes", pinned},
-		{"systemd", unit + "WorkingDirectory=/var/lib/a\nWorkingDirectory=/opt/a", unsure},
-		{"systemd", unit + "ReadWritePaths=/storage", pinned},
-		{"systemd", "[Service]\nExecStart=/bin/app --data=/srv/notes", unsure},
-		{"systemd", "[Service]\nExecStart=/var/lib/notes/bin/app ./var/lib/a https://a.example/var/lib http://[::1]/a / a/b", free},
-		{"systemd", "[Service]\nExecStart=/opt/a/app /etc/a /usr/local/etc/a /usr/bin/a /usr/lib/a /var/log/a /run/a /tmp/a /dev/null", free},
-		{"systemd", "[Service]\nExecStart=/bin/app /var/library", unsure},
-		{"systemd", "[Service]\nExecStart=/bin/app -d/usr/local/var/db", pinned},
-		{"systemd", unit + "Environment=DB=sqlite:////root/a.db", pinned},
-		{"systemd", unit + "EnvironmentFile=" + dir + "/opt.env", unsure},
-		{"supervisord", "[program:a]\ncommand=/usr/bin/w.sh /opt/app/data", pinned},
-		{"supervisord", program + "directory=/home/app/Uploads/2", pinned},
-		{"supervisord", program + "directory=/opt/datadog/metadata", unsure},
-		{"supervisord", program + "environment=DATA_DIR=/etcd", unsure},
-		{"systemd", unit + "StateDirectory=notes\nStateDirectory=\nEnvironmentFile=" + dir + "/plain.env", free},
-		{"systemd", unit + "RuntimeDirectory=a\nCacheDirectory=a\nLogsDirectory=a\nEnvironment=PATH=/var/lib/snapd/bin", free},
-		{"supervisord", program + "directory=/var/lib/notes\nnumprocs=2\nprocess_name=a%(process_num)d", pinned},
-		{"supervisord", program + "environment=DB=\"/var/lib/notes\"\nautostart=false", pinned},
-		{"supervisord", program + "directory=/srv/notes", unsure},
-		{"pm2", `[{"script": "app", "args": "--db /var/lib/notes", "instances": 2}]`, pinned},
-		{"pm2", `[{"script": "app", "cwd": "/var/lib/notes", "autorestart": false, "cron_restart": "0 3 * * *"}]`, pinned},
-		{"procfile", "web: app >>/var/mail/notes", pinned},
-		{"procfile", "web: app", unsure},
-		{"system-crontab", "@daily root find /var/spool/notes -delete", pinned},
+		{"systemd", unit, pinned},
+		{"systemd", unit + "WorkingDirectory=/srv/notes\n[Install]\nWantedBy=default.target", pinned},
+		{"systemd", unit + "[Timer]\nOnCalendar=daily", pinned},
+		{"supervisord", program + "numprocs=2\nprocess_name=a%(process_num)d", pinned},
+		{"supervisord", program + "autostart=false", pinned},
+		{"pm2", `[{"script": "app", "instances": 2}]`, pinned},
+		{"pm2", `[{"script": "app", "autorestart": false, "cron_restart": "0 3 * * *"}]`, pinned},
+		{"procfile", "web: app", pinned},
+		{"system-crontab", "@daily root app", pinned},
+		{"compose", "services: {a: {command: app, deploy: {replicas: 2, update_config: {order: start-first}}}}", pinned},
+		{"compose", "services: {a: {command: app, deploy: {mode: global}}}", free},
+		{"compose", "services: {a: {image: a, command: app /var/lib/notes}}", free},
+		{"compose", "services: {a: {image: a, volumes: ['/mnt/uploads:/n']}}\nx-selfware-volumes: {/mnt/uploads: host}", pinned},
 		{"compose", "services: {a: {image: a, volumes: ['/var/lib/notes:/n:ro'], deploy: {update_config: {order: start-first, parallelism: 2}}}}", pinned},
 		{"compose", "services: {a: {image: a, volumes: ['/var/lib/notes:/n']}}\nx-selfware-volumes: {/var/lib/notes: host}", pinned},
 		{"compose", "services: {a: {image: a, volumes: ['/mnt/notes:/n']}}\nx-selfware-volumes: {/mnt/notes: host}", unsure},
@@ -80,6 +57,13 @@ func TestProgramWithDataIsPinned(t *testing.T) {
 	}
 }
 
+func TestOneCommentSaysHowToFreePrograms(t *testing.T) {
+	text, _ := imported(t, "Procfile", "web: app\nworker: app\n", Options{Node: "n2"})
+	if strings.Count(text, "nodes: [n2]") != 2 || strings.Count(text, "remove its move_after and nodes") != 1 {
+		t.Errorf("got\n%s", text)
+	}
+}
+
 func TestVolumePinsNoService(t *testing.T) {
 	const text = "services: {a: {image: a, environment: {DB: /var/lib/a}, volumes: ['data:/var/lib/a']}}\nvolumes: {data: {}}"
 	if text, s := imported(t, "-", text, Options{Format: "compose", Node: "n2"}); firstWorker(s).Stays {
@@ -88,7 +72,7 @@ func TestVolumePinsNoService(t *testing.T) {
 }
 
 func TestWithoutANodeTheHostNameIsUsedWithAWarning(t *testing.T) {
-	result, err := Import("a.service", []byte(smallest["systemd"]+"StateDirectory=a"), Options{})
+	result, err := Import("a.service", []byte(smallest["systemd"]), Options{})
 	must(t, err)
 	if !strings.Contains(result.Text, "nodes: "+yamlList([]string{defaultNodeName()})) || !strings.Contains(result.Warnings, "--node NAME") {
 		t.Errorf("got\n%s%s", result.Warnings, result.Text)

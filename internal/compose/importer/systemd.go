@@ -94,7 +94,6 @@ func (v *service) convertSettings(when *setting) {
 	v.convertTimeouts()
 	v.convertDirectories()
 	v.convertWorkingDirectory()
-	v.noteMachinePaths()
 	v.convertCommands()
 	if v.isJob {
 		v.convertSchedule(when)

@@ -177,9 +177,6 @@ func (v *service) convertDirectories() {
 		v.c.addRemark("A folder that exists already keeps its mode, and the files in it keep their owners.")
 		v.setEnv(strings.ToUpper(kind.name)+"_DIRECTORY", strings.Join(folders, ":"), v.peekSetting(key))
 		v.folders = append(v.folders, folders...)
-		if kind.name == "State" {
-			v.c.dataFolders = folders
-		}
 		if kind.name == "Runtime" && !v.takeIfMatches("RuntimeDirectoryPreserve", truePattern) {
 			v.c.addRemark("The RuntimeDirectory is not removed after a stop.")
 		}
@@ -200,27 +197,6 @@ func (v *service) addMkdirHook(key string, folders []string) {
 		script += " && chown -h " + cmdline.Quote(owner) + " " + names
 	}
 	v.c.appendToList("before_start", hook{argv: shellCommand(script), privileged: !v.unit.isUserUnit()}.String(), v.peekSetting(key))
-}
-
-// noteMachinePaths records the paths in the settings that do not always become keys of the child.
-func (v *service) noteMachinePaths() {
-	byKey := make(map[string][]string)
-	keys := []string{"WorkingDirectory", "RootDirectory", "ReadWritePaths", "ReadWriteDirectories", "BindPaths"}
-	for _, s := range v.settings {
-		if s.Text == "" || strings.HasSuffix(s.Key, "Directory") { // it replaces the settings before it
-			byKey[s.Key] = nil
-		}
-		if slices.Contains(keys, s.Key) {
-			words, _ := splitUnitWords(v.unit.expandSpecifiers(s.Text, new(notes)))
-			byKey[s.Key] = append(byKey[s.Key], words...)
-		}
-	}
-	for _, key := range keys {
-		for _, word := range byKey[key] {
-			name, _, _ := strings.Cut(strings.TrimLeft(word, "-+"), ":")
-			v.c.machinePaths = append(v.c.machinePaths, name)
-		}
-	}
 }
 
 func (v *service) convertWorkingDirectory() {

@@ -18,7 +18,7 @@ func (c *cluster) putImported(name, dir, file, text string) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		c.T.Fatal(err)
 	}
-	c.Submit(c.CLI("import", "--name", name, path))
+	c.Submit(c.CLI("import", "--name", name, path, "--data", c.Nodes[0].Dir))
 }
 
 // untilPrinted repeats a command until its output has a text.
