@@ -125,20 +125,22 @@ func TestArrange(t *testing.T) {
 func TestGlobalFlagsMeanTheSameEverywhere(t *testing.T) {
 	app := newApp(nil, sourceVersion)
 	app.Setup()
-	var walk func(parent []string, commands []*cli.Command)
-	walk = func(parent []string, commands []*cli.Command) {
-		for _, c := range commands {
-			path := append(slices.Clone(parent), c.Name)
-			walk(path, c.Subcommands)
-			if c.Action == nil {
-				continue
-			}
-			for _, f := range app.Flags {
-				checkFlagPositions(t, app, path, c, f)
-			}
+	visitCommands(nil, app.Commands, func(path []string, c *cli.Command) {
+		for _, f := range app.Flags {
+			checkFlagPositions(t, app, path, c, f)
+		}
+	})
+}
+
+// visitCommands calls visit for each command that has an action. path is parent, followed by the command's full name.
+func visitCommands(parent []string, commands []*cli.Command, visit func(path []string, c *cli.Command)) {
+	for _, c := range commands {
+		path := append(slices.Clone(parent), c.Name)
+		visitCommands(path, c.Subcommands, visit)
+		if c.Action != nil {
+			visit(path, c)
 		}
 	}
-	walk(nil, app.Commands)
 }
 
 // checkFlagPositions checks that cli gets the same command line wherever a global flag stands.

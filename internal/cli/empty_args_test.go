@@ -12,17 +12,11 @@ import (
 func TestEveryCommandRefusesEmptyNames(t *testing.T) {
 	app := newApp(nil, sourceVersion)
 	app.Setup()
-	var walk func(parent []string, commands []*cli.Command)
-	walk = func(parent []string, commands []*cli.Command) {
-		for _, c := range commands {
-			path := append(slices.Clone(parent), c.Name)
-			walk(path, c.Subcommands)
-			if c.Action != nil && c.Name != "complete" && !c.SkipFlagParsing {
-				t.Run(strings.Join(path, " "), func(t *testing.T) { checkEmptyNamesRefused(t, app, path, c) })
-			}
+	visitCommands([]string{programName}, app.Commands, func(path []string, c *cli.Command) {
+		if c.Name != "complete" && !c.SkipFlagParsing {
+			t.Run(strings.Join(path, " "), func(t *testing.T) { checkEmptyNamesRefused(t, app, path, c) })
 		}
-	}
-	walk([]string{programName}, app.Commands)
+	})
 }
 
 func checkEmptyNamesRefused(t *testing.T, app *cli.App, command []string, c *cli.Command) {
