@@ -262,13 +262,17 @@ func (s *state) revertToVersion(t *core.Tree, v *Verb, by string) Result {
 		return Result{Err: refusalError("verb", plainText(v.Verb))}
 	}
 	var kept []string
-	for _, old := range t.Versions() {
+	versions := t.Versions()
+	if t.HasKeptCode() { // the revert then ends the mix
+		versions = append(slices.Clip(versions), core.Version{Number: t.Version(), Spec: t.Spec()})
+	}
+	for _, old := range versions {
 		if old.Number == v.Version {
 			spec, _, err := t.KeepProtections(old.Spec)
 			if err != nil {
 				return Result{Err: err}
 			}
-			if spec.HasLevel9Rules != old.Spec.HasLevel9Rules && Tag(spec) == Tag(t.Spec()) {
+			if spec.HasLevel9Rules != old.Spec.HasLevel9Rules && Tag(spec) == Tag(t.Spec()) && !t.HasKeptCode() {
 				return Result{Err: refusalError("revert.same", numberText(old.Number))}
 			}
 			return s.checkAndApplyEdit(tree.Edit{Spec: spec, By: fmt.Sprintf("%s (version %d again)", by, old.Number), Restores: old.Number})

@@ -75,6 +75,7 @@ func (s *survey) checkTree(name string) *treeWalk {
 	}
 	w.checkPlanned()
 	w.checkRollout()
+	w.checkKeptCode()
 	w.checkSupervisor(t.Root(), supervisorScope{backoff: t.Spec().RetryAfter})
 	w.checkKeptMigrations()
 	w.explainUnderWay()

@@ -58,6 +58,24 @@ func (w *treeWalk) checkRollout() {
 	}
 }
 
+// checkKeptCode reports the workers that a rollback has left with newer code than the tree's file has.
+func (w *treeWalk) checkKeptCode() {
+	kept := w.t.KeptWorkers()
+	if len(kept) == 0 {
+		return
+	}
+	var rolledBack time.Duration
+	if versions := w.t.Versions(); len(versions) > 0 {
+		rolledBack = versions[len(versions)-1].Until
+	}
+	w.addFinding(MixedRevisions, w.name, Watch, rolledBack, func(f *finding) {
+		f.Path, f.Headline = w.name, w.name+" has mixed revisions: a rollback has left "+formatCount(len(kept), "child", "children")+" with newer code"
+		f.Cause = "that code may have converted the data of " + formatNameList(kept)
+		f.addRemedies(commandRemedy("Fix the cause of the rollback, and apply the new version again", "apply", "FILE"),
+			actionRemedy("If the old code can use that data, give it to all children", "rollout-revert", w.name))
+	})
+}
+
 // checkKeptMigrations adds the migrations that wait for a lost node to the finding about that node.
 func (w *treeWalk) checkKeptMigrations() {
 	for _, c := range w.t.RunningMigrations() {

@@ -85,6 +85,7 @@ type retainedSpecs struct {
 	key      specKey
 	current  tree.Spec
 	versions []core.Version
+	kept     []tree.Spec
 }
 
 // scan brings the scanner up to date. staged names the trees whose workers must be known even if they use no files.
@@ -126,7 +127,7 @@ func (s *scanner) readChanges(v fsm.View) (edited []retainedSpecs) {
 	for _, name := range names {
 		t := v.Tree(name)
 		if key, c := specKeyOf(t), s.trees[name]; c == nil || c.key != key {
-			edited = append(edited, retainedSpecs{key: key, current: t.Spec(), versions: t.Versions()})
+			edited = append(edited, retainedSpecs{key: key, current: t.Spec(), versions: t.Versions(), kept: t.KeptSpecs()})
 		}
 	}
 	return edited
@@ -156,6 +157,9 @@ func (s *scanner) loadTree(specs retainedSpecs, staged bool) {
 		s.trees[name] = c
 	}
 	c.key, c.current, c.rollback = specs.key, programsOf(&specs.current), programsOf(specs.key.rollback)
+	for i := range specs.kept {
+		c.rollback = append(c.rollback, programsOf(&specs.kept[i])...)
+	}
 	c.inSpecs = foldersOf(slices.Concat(c.current, c.rollback))
 	for i := range specs.versions {
 		maps.Copy(c.inSpecs, foldersOf(programsOf(&specs.versions[i].Spec)))

@@ -30,7 +30,8 @@ func specKeyOf(t *core.Tree) specKey {
 type treeCache struct {
 	name string
 	key  specKey
-	// current and rollback are the programs of the current spec, and of the spec that a revert would restore.
+	// current and rollback are the programs of the current spec, and of the spec that a revert would restore. rollback also
+	// has the programs that workers keep in a revert.
 	current, rollback []program
 	// inSpecs has the folders of all specs that the tree retains.
 	inSpecs folderSet

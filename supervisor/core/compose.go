@@ -52,8 +52,12 @@ func (ur *updater) reopenTrialAfterCrash(n *node, ev *tree.ChildEvent) *rolloutG
 	case !ur.compose.IsProject, !ur.updates.deploysRevision(), r.Phase != tree.RolloutUpdating:
 	case ev.Reason == tree.ExitNormal, ev.OOM == tree.OOMMachine:
 	case ur.trials.wasFailing(n), n.isInUpdate(), n.job != nil, !ur.updates.isInRollout(n), ur.nodes.hasRestartingDependency(n):
+	case ur.updates.keepsItsProgram(n) && ur.updates.recordedRevision(n) <= r.BaseRevision: // it has not been updated
 	case !ur.hasSameWorker(ur.pools.currentShape().Outline(*r.Base), n.pathInSpec(), n.spec):
-		r.HasLateCrash = true
+		if ur.oldRulesLackKeptCode() {
+			r.HasLateCrash = true
+		}
+		ur.updates.recordServedCode(n)
 		ur.updates.repeatTrial(n)
 		return ur.updates.rolloutGroupOf(n)
 	}

@@ -25,12 +25,12 @@ type Hasher interface {
 	Hash(v any, more string) Digest
 }
 
-// digests are the parts of the digest of a tree. specs and rest are zero while they are outdated.
+// digests are the parts of the digest of a tree. All but children are zero while they are outdated.
 type digests struct {
-	children, specs, rest Digest
-	outdated              []*node
-	base                  *tree.Spec // rollout.Base at the time when specs was computed
-	child                 NodeState  // a buffer
+	children, specs, codeRecords, rest Digest
+	outdated                           []*node
+	base                               *tree.Spec // rollout.Base at the time when specs was computed
+	child                              NodeState  // a buffer
 }
 
 // invalidateDigest notes that the NodeState of n may have changed.
@@ -43,6 +43,9 @@ func (cs *changeSet) invalidateDigest(n *node) {
 
 // invalidateSpecs notes that the spec, a previous spec or the members may have changed.
 func (cs *changeSet) invalidateSpecs() { cs.digests.specs = Digest{} }
+
+// invalidateCodeRecords notes that the CodeRecords have changed. They have a digest of their own, because they may be long.
+func (cs *changeSet) invalidateCodeRecords() { cs.digests.codeRecords = Digest{} }
 
 // invalidateRest notes that the State may have changed outside its specs and its Nodes.
 func (cs *changeSet) invalidateRest() { cs.digests.rest = Digest{} }
@@ -86,13 +89,16 @@ func (t *Tree) Digest(h Hasher) Digest {
 	if d.rest == (Digest{}) {
 		t.hashSpecsAndRoot(h)
 	}
-	return d.children.Plus(d.specs).Plus(d.rest)
+	if d.codeRecords == (Digest{}) && len(t.updates.codeRecords) > 0 {
+		d.codeRecords = h.Hash(&State{CodeRecords: t.updates.codeRecords}, "")
+	}
+	return d.children.Plus(d.specs).Plus(d.codeRecords).Plus(d.rest)
 }
 
 func (t *Tree) hashSpecsAndRoot(h Hasher) {
 	d, rest := &t.changes.digests, t.stateWithoutNodes()
 	specs := State{Spec: rest.Spec, Versions: rest.Versions, Members: rest.Members, Rollout: &rollout{}}
-	rest.Spec, rest.Versions, rest.Members = tree.Spec{Name: t.nodes.spec.Name}, nil, nil
+	rest.Spec, rest.Versions, rest.Members, rest.CodeRecords = tree.Spec{Name: t.nodes.spec.Name}, nil, nil, nil
 	rest.Rollout = shallowCopy(rest.Rollout)
 	if rest.Rollout != nil {
 		specs.Rollout.Base, rest.Rollout.Base = rest.Rollout.Base, nil
@@ -112,6 +118,7 @@ func (t *Tree) Recheck(part int) bool {
 	}
 	if part == 0 {
 		t.changes.invalidateSpecs()
+		t.changes.invalidateCodeRecords()
 		t.changes.invalidateRest()
 	}
 	if numbered := t.nodes.size - t.named.countInstances(); part >= numbered {

@@ -68,6 +68,7 @@
 //   - significant.go: supervisors that end when their work is done
 //   - exit_rules.go: exit requests and exit rules
 //   - rollout.go, canary.go, revisions.go: rolling updates
+//   - kept_code.go, code_records.go, downgrades.go: rollbacks of workers that may have converted their volumes
 //   - planned.go, drain.go: rolling restarts, and moves off a node that still runs
 //   - volumes.go: workers that move only with their data
 //   - admission.go, turns.go, extra.go: when a worker may be taken out of service for one of these

@@ -2,6 +2,7 @@ package core
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"reflect"
 	"slices"
@@ -19,6 +20,7 @@ func (ur *updater) onEdit(in tree.Edit) error {
 		return err
 	}
 	ur.acceptRevision(&in.Spec)
+	ur.updates.reviewCodeRecords(nil)
 	ur.pools.members = sh.Members
 	base := ur.nodes.spec
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Base: &base, Policies: updatePolicies(sh.WithScaledWorkers(in.Spec).Expand())}
@@ -224,7 +226,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 	waited := n.nextSpec != nil
 	previous := former{Program: n.spec.Program, Placement: n.spec.Placement, Exclusive: n.exclusive, Revision: int(n.previousRevision)}
 	if !waited {
-		previous.Revision = e.revisionBefore
+		previous.Revision = cmp.Or(e.updates.recordedRevision(n), e.revisionBefore)
 	}
 	n.nextSpec = nil
 	leaving := n.parent == nil // it had been removed from the spec, and is back

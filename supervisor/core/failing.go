@@ -76,14 +76,15 @@ func (tr *trials) failsWith(outline tree.Spec, n *node) bool {
 	return tr.judgeWith(outline, n, tr.isFailing(n), tr.wasFailing(n))
 }
 
-// judgeWith returns what is observed now if the worker n has its program in an outline. If it has another program by now, only
+// judgeWith returns what is observed now if the worker n has its program in an outline, or the one that it keeps. If it has another program by now, only
 // what the current rollout has recorded can tell. The same holds while it tries a new secret or file for others: no rollback takes
 // that change back, so a rollback that went on without n would spread it.
 func (tr *trials) judgeWith(outline tree.Spec, n *node, observed, recorded bool) bool {
 	triesForOthers := func() bool {
 		return n.isOnTrial() && slices.ContainsFunc(tr.nodes.root.workersInSubtree(), (*node).waitsForUntriedChange)
 	}
-	if recorded != observed && (!tr.hasSameWorker(outline, n.pathInSpec(), n.spec) || triesForOthers()) {
+	hasItsProgram := func() bool { return tr.hasSameWorker(outline, n.pathInSpec(), n.spec) || tr.updates.keepsItsProgram(n) }
+	if recorded != observed && (!hasItsProgram() || triesForOthers()) {
 		return recorded
 	}
 	return observed

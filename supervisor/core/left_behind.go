@@ -58,7 +58,7 @@ func (tr *trials) isExcusedFromRollback(n *node) bool {
 	if tr.oldRulesLackFailing() {
 		return tr.updates.isExcusedByOldRules(n)
 	}
-	if !tr.isIgnoredByRollback(n) || n.life.Phase == tree.PhaseStopping {
+	if !tr.isIgnoredByRollback(n) || n.life.Phase == tree.PhaseStopping || tr.updates.triesKeptCode(n) {
 		return false
 	}
 	_, extras := tr.extras.splitInstances(n.parent)
@@ -70,7 +70,9 @@ func (tr *trials) isExcusedFromRollback(n *node) bool {
 // before works again, because the next worker might fail for the same reason. It does not wait for a named instance.
 func (tr *trials) canFailTrial(n *node) bool {
 	phase := tr.updates.rollout.Phase
-	isExpendable := func() bool { return n.isNamed() || tr.wasFailing(n) || tr.updates.rollout.listsAsDown(n) }
+	isExpendable := func() bool {
+		return n.isNamed() || tr.wasFailing(n) || tr.updates.rollout.listsAsDown(n) || tr.updates.triesKeptCode(n)
+	}
 	return phase == tree.RolloutUpdating || phase == tree.RolloutReverting && isExpendable() || n.watch.OutlastsHalt
 }
 

@@ -40,6 +40,9 @@ type lives struct {
 // setLife replaces n's life, and updates the counters and indexes that depend on it.
 func (ls *lives) setLife(n *node, l life) {
 	old := n.life
+	if n.watch == nil { // a worker without a trial can still show that its code works
+		ls.updates.recordIfWorking(n)
+	}
 	if ls.host != "" && l.Phase == tree.PhasePending && l.Node == "" {
 		l.Phase, l.Node = tree.PhaseStarting, ls.host
 	}

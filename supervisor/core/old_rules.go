@@ -61,6 +61,8 @@ const (
 	jobRefusalLevel = 8
 	// suspicionLevel brought unheard workers and stand_ins.go.
 	suspicionLevel = 9
+	// keptCodeLevel brought kept_code.go.
+	keptCodeLevel = 9
 )
 
 // oldRulesApply reports whether the tree is below the newest level.
@@ -109,6 +111,8 @@ func (env *stepEnv) oldRulesStartForRetryMax() bool { return env.level < retryMa
 func (env *stepEnv) oldRulesRollBackProtections() bool { return env.level < protectionLevel }
 
 func (env *stepEnv) oldRulesLackSuspicion() bool { return env.level < suspicionLevel }
+
+func (env *stepEnv) oldRulesLackKeptCode() bool { return env.level < keptCodeLevel }
 
 // oldRulesBeganRollout is true at any level until such a rollout has ended or is replaced.
 func (up *updates) oldRulesBeganRollout() bool {

@@ -39,6 +39,7 @@ func (od *orders) releaseOrders() {
 			od.startOrder.releaseHeldStart(n)
 			l.Released, l.Generation = true, max(od.at.Generation, od.fenceTime)
 			od.hosts.addToLeaseCount(l, +1)
+			od.updates.recordStart(n)
 			od.changes.markChanged(n)
 		case l.Phase == tree.PhaseStopping && od.mayStop(n):
 			l.Halted = true

@@ -37,7 +37,7 @@ func (ur *updater) keepProtections(old tree.Spec) (_ tree.Spec, kept []string, _
 	if url, isOpened := k.findOpenedURL(&old); isOpened {
 		return old, nil, refusalError("revert.opens", plainText(url.Key()))
 	}
-	if len(k.kept) > 0 && equalJSON(&old, current) {
+	if len(k.kept) > 0 && equalJSON(&old, current) && len(ur.updates.codeRecords) == 0 {
 		return old, nil, refusalError("revert.protected", plainText(strings.Join(k.kept, ", ")))
 	}
 	return old, k.kept, nil

@@ -36,6 +36,9 @@ func (e *edit) keepProvenRevision(n *node) {
 		n.keepPreviousSpec(former{n.spec.Program, n.spec.Placement, n.exclusive, e.updates.rollout.BaseRevision})
 		return
 	}
+	if e.keepRecordedCode(n) {
+		return
+	}
 	if e.provenSpec == nil {
 		e.provenSpec = new(e.pools.currentShape().Outline(*e.updates.rollout.Base))
 	}

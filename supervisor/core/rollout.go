@@ -39,7 +39,8 @@ import (
 //     removed children return, and the previous policies apply again. Workers with the new spec are
 //     rolled back a few at a time, by the update policies of the new spec. A revert cannot be reverted:
 //     during a revert, failures count as usual, and the update of a worker lasts until the worker runs,
-//     unless it was failing or down before (left_behind.go).
+//     unless it was failing or down before (left_behind.go). A worker with a volume of its own may keep
+//     its new code (kept_code.go).
 //   - Without AutoRevert the rollout halts. The failure is not counted, and never escalates (trial.go).
 //     Workers that are being updated stay in that state. An operator then resumes, reverts, or applies a
 //     file.
@@ -100,7 +101,7 @@ type rollout struct {
 	Released []string `json:"released,omitempty" level:"4"`
 	// Migration is set while the rollout waits for a running migration.
 	Migration migrationWait `json:"migration,omitzero" level:"5"`
-	// HasLateCrash is set once a worker has failed the update after its trial (compose.go).
+	// HasLateCrash is set only by old rules, once a worker has failed the update after its trial.
 	HasLateCrash bool `json:"late_crash,omitempty" level:"5"`
 	// Served is set only by old rules (old_rules_served.go). It is replaced, never modified.
 	Served []string `json:"served,omitempty" level:"7"`
@@ -288,6 +289,10 @@ func (ur *updater) rolloutGroupIfUpdating(n *node) *rolloutGroup {
 
 // onTrialFailed is like onUpdateFailed, unless the rollout goes on without n.
 func (ur *updater) onTrialFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOutput string) bool {
+	if ur.updates.triesKeptCode(n) {
+		ur.revertAlone(n, cause)
+		return true
+	}
 	if !ur.trials.isFailureExcused(n) {
 		return ur.onUpdateFailed(n, w, cause, lastOutput)
 	}
@@ -304,12 +309,9 @@ func (ur *updater) onUpdateFailed(n *node, w *rolloutGroup, cause tree.Cause, la
 		why = newMessage("spoilt.secrets", text(n.path), text(cause.Detail))
 	}
 	reverts := w.policy.AutoRevert
-	if reverts && ur.updates.rollout.HasLateCrash {
-		if owner := ur.trials.findUpdatedVolumeOwner(); owner != nil {
-			reverts = false
-			cause.Detail = string(newMessage("halted.stuck", text(cause.Detail), newMessage("errors.volume", text(owner.path))))
-			why = newMessage("spoilt", text(n.path), text(cause.Detail))
-		}
+	if ur.oldRulesHaltForLateCrash(w) {
+		reverts, cause.Detail = false, string(ur.trials.blameVolumeByOldRules(text(cause.Detail)))
+		why = newMessage("spoilt", text(n.path), text(cause.Detail))
 	}
 	if lastOutput != "" {
 		why = newMessage("spoilt.wrote", why, plainText(lastOutput))
@@ -345,6 +347,12 @@ func (ur *updater) revertRollout(n *node, cause tree.Cause, why text) bool {
 		ur.updates.haltRollout(cause, newMessage("halted.stuck", why, message.Of(err)))
 		return false
 	}
+	keptCode, obstacle := ur.chooseKeptCode(&base, n, cause.Kind == tree.CauseOperator)
+	if obstacle != "" {
+		cause.Detail = string(newMessage("halted.stuck", text(cause.Detail), obstacle))
+		ur.updates.haltRollout(cause, newMessage("halted.stuck", why, obstacle))
+		return false
+	}
 	if n != nil && n.life.Phase == tree.PhasePending && n.life.Node != "" {
 		if c, _ := childAt(sh.Expand(base), n.path); c != nil && !samePlacement(c, n.spec) {
 			ur.reservations.reserveRestarts(n, n.life.Node, false) // the node may restart the child itself
@@ -360,6 +368,8 @@ func (ur *updater) revertRollout(n *node, cause tree.Cause, why text) bool {
 	ur.forgetExtrasBeforeRevert()
 	restored := ur.revisions.restoredRevision(r.BaseRevision)
 	ur.saveVersionForRevert(&base, by, cause)
+	ur.watchUnprovenCode()
+	ur.updates.setCodeRecords(keptCode)
 	ur.applySpec(base, restored, n, tree.Cause{Kind: tree.CauseRevert, Detail: string(why)}, next)
 	return true
 }

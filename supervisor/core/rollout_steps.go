@@ -66,6 +66,7 @@ func (ur *updater) startRollout(cause tree.Cause, wasFailed bool) {
 	case r.Phase == tree.RolloutReverting:
 		ur.updates.completeRollout()
 	default:
+		ur.updates.settleCodeRecords()
 		ur.updates.rollout = nil
 	}
 	keeps := r.chooseMessageID("keeps", "keeps.secrets")

@@ -98,8 +98,12 @@ func (t *Tree) SecretUsers(name string) (paths []string) {
 			paths = append(paths, n.path)
 		}
 	})
-	if len(paths) == 0 && t.updates.rollbackSpec() != nil {
-		t.updates.rollout.Base.EachProgram(func(path string, p *tree.Program) {
+	fallbacks := t.KeptSpecs()
+	if base := t.updates.rollbackSpec(); base != nil {
+		fallbacks = slices.Insert(fallbacks, 0, *base)
+	}
+	for i := 0; i < len(fallbacks) && len(paths) == 0; i++ {
+		fallbacks[i].EachProgram(func(path string, p *tree.Program) {
 			if slices.Contains(p.UsesSecrets(), name) {
 				paths = append(paths, path)
 			}
@@ -124,6 +128,9 @@ func (t *Tree) EachEncrypted(visit func(variable, name string)) {
 	}
 	if base := t.updates.rollbackSpec(); base != nil {
 		base.EachProgram(visitProgram)
+	}
+	for _, r := range t.updates.codeRecords {
+		visitProgram("", r.Program)
 	}
 	for i := range t.revisions.versions {
 		t.revisions.versions[i].Spec.EachProgram(visitProgram)

@@ -1,8 +1,6 @@
 package core
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/selfware/selfware/internal/base/site"
@@ -57,55 +55,11 @@ func (ur *updater) onFailUpdate(in tree.FailUpdate) error {
 func (ur *updater) failForAnswers(n *node, detail text) {
 	cause := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}
 	w := ur.updates.rolloutGroupOf(n)
-	if owner := ur.trials.findUpdatedVolumeOwner(); owner != nil && w.policy.AutoRevert {
-		detail = newMessage("halted.stuck", detail, newMessage("errors.volume", text(owner.path)))
-		cause.Detail = string(detail)
-		ur.updates.haltRollout(cause, newMessage("spoilt", text(n.path), detail))
+	if ur.oldRulesHaltForVolume(w) {
+		cause.Detail = string(ur.trials.blameVolumeByOldRules(detail))
+		ur.updates.haltRollout(cause, newMessage("spoilt", text(n.path), text(cause.Detail)))
 		return
 	}
+	ur.updates.recordServedCode(n)
 	ur.onUpdateFailed(n, w, cause, "")
-}
-
-// findUpdatedVolumeOwner returns a worker with a volume of its own that a revert would give another program, or nil. The
-// new program may have converted the data, so errors alone do not justify going back.
-func (tr *trials) findUpdatedVolumeOwner() (found *node) {
-	if tr.updates.rollout.Base == nil {
-		return nil
-	}
-	base := tr.pools.currentShape().Outline(*tr.updates.rollout.Base)
-	tr.nodes.root.walk(func(n *node) {
-		if found != nil || !n.isWorker() || n.nextSpec != nil || n.job != nil {
-			return
-		}
-		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !tr.hasSameWorker(base, n.pathInSpec(), n.spec) && !tr.keepsItsCode(n) {
-			found = n
-		}
-	})
-	return found
-}
-
-// keepsItsCode reports whether the rollout has given n only other encrypted values, or another path with the same image.
-// Neither converts the data in its volumes.
-func (tr *trials) keepsItsCode(n *node) (keeps bool) {
-	if tr.oldRulesSeeNewCodeInAnyChange() {
-		return false
-	}
-	now := n.spec.Program
-	tr.updates.rollout.Base.EachProgram(func(path string, was *tree.Program) {
-		sharesVolume := slices.ContainsFunc(was.Volumes, func(v tree.Volume) bool { return !v.Shared && slices.Contains(now.Volumes, v) })
-		switch {
-		case !sharesVolume:
-		case path != n.pathInSpec():
-			keeps = was.Container != nil && now.Container != nil && equalJSON(was.Container.Folders, now.Container.Folders)
-		default:
-			keeps = !maps.Equal(was.SecretEnv, now.SecretEnv) && tr.sameProgramExceptSecrets(withoutEncrypted(*was), withoutEncrypted(*now))
-		}
-	})
-	return keeps
-}
-
-func withoutEncrypted(p tree.Program) *tree.Program {
-	p.SecretEnv = maps.Clone(p.SecretEnv)
-	maps.DeleteFunc(p.SecretEnv, func(_, name string) bool { return tree.IsEncryptedName(name) })
-	return &p
 }

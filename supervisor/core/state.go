@@ -49,6 +49,8 @@ type State struct {
 	Compose composeState `json:"compose,omitzero" level:"5"`
 	// ClosesListen is the result of Tree.ClosesListen.
 	ClosesListen bool `json:"closes_listen,omitempty" level:"8"`
+	// CodeRecords is explained in kept_code.go.
+	CodeRecords codeRecords `json:"code_records,omitempty" level:"9"`
 	// Nodes are all children in start order. Leaving are the children that were removed from the spec
 	// but are still stopping.
 	Nodes   []NodeState `json:"nodes"`
@@ -102,6 +104,7 @@ func (t *Tree) stateWithoutNodes() State {
 		Born: t.nodes.root.startedIn, Deps: t.otherTrees.deps, Follows: t.otherTrees.follows, Unbegun: t.otherTrees.nothingStarted,
 		Versions: t.revisions.versions, Edits: t.revisions.edits, Origin: t.revisions.origin, Secrets: t.pools.secrets, Extra: t.extras.counts, Retry: t.nodes.root.latestRetry(),
 		CheckedAnswers: t.updates.checkedAnswers, Compose: t.compose.composeState, ClosesListen: t.closesListen, Outages: t.extras.outages,
+		CodeRecords: t.updates.codeRecords,
 	}
 	for _, n := range t.nodes.leavingNodes() {
 		ns := n.stateWithoutHistory()
@@ -188,8 +191,10 @@ func (t *Tree) restoreRollout(s State) error {
 		r := *s.Rollout
 		t.updates.rollout = &r
 	}
+	t.updates.codeRecords = s.CodeRecords
 	for _, ns := range s.Nodes {
 		n := t.nodes.byPath[ns.Path]
+		n.spec = t.pools.withKeptCode(n.spec, n.instanceName())
 		if ns.Held == nil && ns.Watch == nil {
 			continue
 		}

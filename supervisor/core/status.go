@@ -346,6 +346,8 @@ func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 	}
 	s.Named, s.StandIn = n.isNamed(), t.extras.isStandIn(n)
 	s.Revision, s.Extra, s.Planned = t.revisions.revisionOf(n), t.extras.isExtra(n), n.plannedCause()
+	s.KeptRevision = t.updates.keptRevision(n)
+	s.Revision = cmp.Or(s.KeptRevision, s.Revision)
 	if r := l.Readiness; r != nil && r.NotReady != "" {
 		s.NotReady, s.NotReadySince = r.NotReady, r.Since
 	}

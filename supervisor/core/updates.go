@@ -22,6 +22,8 @@ type updates struct {
 	queued int
 	// checkedAnswers is replaced, never modified.
 	checkedAnswers *int
+	// codeRecords outlast the rollout if it is rolled back (kept_code.go).
+	codeRecords codeRecords
 }
 
 func (up *updates) rollbackSpec() *tree.Spec {
@@ -115,6 +117,7 @@ func (up *updates) dropFinishedGroups() {
 }
 
 func (up *updates) completeChildUpdate(n *node) {
+	up.recordIfWorking(n)
 	n.watch = nil
 	up.rollout.Done += boolToInt(!up.extras.isExtra(n))
 	up.changes.markChanged(n)
@@ -159,6 +162,7 @@ func (up *updates) resumeRollout(cause tree.Cause) {
 // completeRollout ends the rollout. The result of a revert is kept until the next Edit.
 func (up *updates) completeRollout() {
 	r := up.rollout
+	up.settleCodeRecords()
 	if r.Phase == tree.RolloutReverting {
 		up.rollout = &rollout{Phase: tree.RolloutReverted, By: r.By, Why: r.Why, Total: r.Total, Done: r.Done, Served: r.Served}
 		up.journal.recordDecision(up.nodes.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, newMessage("reverted"))

@@ -106,9 +106,12 @@ func (t *Tree) Versions() []Version { return t.revisions.versions }
 // RollbackSpec returns the spec that a revert of the current rollout would restore, or nil. Do not change it.
 func (t *Tree) RollbackSpec() *tree.Spec { return t.updates.rollbackSpec() }
 
-// saveVersionForEdit starts a new revision for an Edit. Call it before the spec and the rollout change.
+// saveVersionForEdit starts a new revision for an Edit, unless the Edit changes neither the spec nor the code that workers
+// keep. Call it before the spec and the rollout change.
 func (ur *updater) saveVersionForEdit(in *tree.Edit) {
-	ur.saveVersion(&in.Spec, in.By, Origin{By: authorInStoredBy(in), Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
+	if ur.updates.hasKeptCode() || !equalJSON(&ur.nodes.spec, &in.Spec) {
+		ur.saveVersion(in.By, Origin{By: authorInStoredBy(in), Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
+	}
 	if in.Restores == 0 { // also if the spec is the same, so that no deploy needs a change for its record
 		ur.compose.Variables = in.Variables
 	}
@@ -130,16 +133,18 @@ func (ur *updater) saveVersionForRevert(base *tree.Spec, by string, cause tree.C
 	if cause.Path != "" {
 		origin.Failure = ur.textToStore(newMessage("revision.failed", text(cause.Path), text(cause.Detail)))
 	}
-	ur.saveVersion(base, by, origin)
+	if len(ur.updates.codeRecords) > 0 || !equalJSON(&ur.nodes.spec, base) {
+		ur.saveVersion(by, origin)
+	}
 }
 
-// saveVersion adds the current spec to the previous revisions, unless next is equal to it. by names who replaces it,
-// and origin describes the revision that next becomes.
-func (ur *updater) saveVersion(next *tree.Spec, by string, origin Origin) {
+// saveVersion adds the current spec to the previous revisions. by names who replaces it, and origin describes the next
+// revision.
+func (ur *updater) saveVersion(by string, origin Origin) {
 	if ur.oldRulesLackRevisions() {
 		return
 	}
-	if ur.host != "" || equalJSON(&ur.nodes.spec, next) {
+	if ur.host != "" {
 		return
 	}
 	data, _ := json.Marshal(ur.nodes.spec) // plain data, so there is no error
@@ -193,7 +198,8 @@ func (t *Tree) DropVersions(numbers []int) (dropped []int) {
 
 // RevertTarget returns the revision that a revert goes back to if the operator names none. It returns 0 if
 // a rollout is active, which a tree.Rollout input reverts instead. It returns an error if the previous
-// revision may be a bad one, or if there is none.
+// revision may be a bad one, or if there is none. If workers have kept newer code, the revert completes the last
+// rollback, and the result may be the current revision.
 func (t *Tree) RevertTarget() (int, error) {
 	name, current := text(t.nodes.spec.Name), numberText(t.revisions.currentNumber())
 	isRollback := t.revisions.isRollback()
@@ -202,6 +208,10 @@ func (t *Tree) RevertTarget() (int, error) {
 		return 0, refusalError("revert.rolling-back", name, numberText(t.revisions.origin.Restores))
 	case t.updates.rollout.isActive():
 		return 0, nil
+	case t.HasKeptCode() && t.revisions.findVersion(t.revisions.origin.Restores) != nil:
+		return t.revisions.origin.Restores, nil
+	case t.HasKeptCode():
+		return t.Version(), nil
 	case len(t.revisions.versions) == 0:
 		return 0, refusalError("revert.first", name)
 	}

@@ -70,7 +70,7 @@ func (s *waitProblems) printNew(ctx context.Context, now time.Time) {
 }
 
 func (s *waitProblems) isRelevant(p view.Problem, now time.Time) bool {
-	if p.Severity == view.Note || p.Kind == view.UpdateHalted || p.Kind == view.UpdateReverted { // the wait reports a failed update itself
+	if p.Severity == view.Note || p.Kind == view.UpdateHalted || p.Kind == view.UpdateReverted || p.Kind == view.MixedRevisions { // the wait reports these itself
 		return false
 	}
 	waited := now.Sub(s.began)

@@ -59,6 +59,9 @@ func foldersOf(t *core.Tree) (all []Folder) {
 	if base := t.RollbackSpec(); base != nil { // some children still run it
 		add(base, true)
 	}
+	for _, kept := range t.KeptSpecs() {
+		add(&kept, true)
+	}
 	for _, v := range slices.Backward(t.Versions()) {
 		add(&v.Spec, false)
 	}

@@ -90,6 +90,9 @@ func (s *Server) checkJobArgsAllowed(rights access.Rights, path string) (tag str
 		if t := v.Tree(tree.TreeName(path)); t != nil {
 			file := t.Spec()
 			tag, err = fsm.Tag(file), s.checkProgramRights(rights.As, &file)
+			for _, kept := range t.KeptSpecs() {
+				err = cmp.Or(err, s.checkProgramRights(rights.As, &kept))
+			}
 		}
 	})
 	return tag, err

@@ -246,6 +246,9 @@ func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb,
 // previousRevision returns an earlier file of a tree. If version is 0, that is the most recent earlier file
 // whose update was complete. It returns an empty Spec if that file is not stored.
 func previousRevision(t *core.Tree, version int) tree.Spec {
+	if t.HasKeptCode() && (version == 0 || version == t.Version()) { // the revert gives all workers the current file
+		return t.Spec()
+	}
 	all := t.Versions()
 	for i := len(all) - 1; i >= 0; i-- {
 		if version == 0 && !all[i].Unfinished || all[i].Number == version {

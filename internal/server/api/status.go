@@ -360,7 +360,7 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
 		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
-		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra, StandIn: c.StandIn, Named: c.Named, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
+		Revision: c.Revision, KeptRevision: c.KeptRevision, NotReady: c.NotReady, Extra: c.Extra, StandIn: c.StandIn, Named: c.Named, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
 	}
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wallTime(c.Since)
