@@ -103,7 +103,7 @@ func readStatusField(pid int, name string) []string {
 }
 
 // reapOrphan reaps a process that the keeper does not wait for. It may be a program that has exited before its runtime,
-// and then its status is kept. The caller holds mu.
+// or a daemon that has exited before its starter. Then its status is kept. The caller holds mu.
 func (l *processTable) reapOrphan(pid int) {
 	for c := range l.runtimes {
 		if isProgramOf(c, pid) {
@@ -111,6 +111,10 @@ func (l *processTable) reapOrphan(pid int) {
 			c.EarlyStatus, _ = reapAndGetStatus(pid)
 			return
 		}
+	}
+	if c := l.findChildWithMain(pid); c != nil {
+		c.EarlyMainStatus, _ = reapAndGetStatus(pid)
+		return
 	}
 	unix.Wait4(pid, nil, unix.WNOHANG, nil)
 }

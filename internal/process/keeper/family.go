@@ -33,6 +33,8 @@ type family struct {
 	Main      int    // set by wire.Follow; 0 = none
 	MainStart uint64 // its start time
 	MainEnded bool   // the main process has exited with proc.status, and others are left
+	// EarlyMainStatus is set if the main process was reaped while the keeper waited for its starter.
+	EarlyMainStatus unix.WaitStatus `json:",omitempty"`
 
 	StopSig   unix.Signal // set by wire.Stop; 0 = no stop yet
 	Signalled []int       // the process groups that were sent StopSig
@@ -157,11 +159,24 @@ func (l *processTable) setMainProcess(c *proc, pid int, start uint64) {
 	if c.ended || c.Killed || !l.familyOf(c).Has(pid) {
 		return
 	}
-	c.Main, c.MainStart, c.Follows = pid, start, true
+	c.Main, c.MainStart, c.Follows, c.EarlyMainStatus = pid, start, true, 0
 	if root := l.rootOfMain(c); c.MainEnded && root != 0 {
 		c.MainEnded, c.left = false, ""
 		l.setAwaitedProcess(c, root)
 	}
+}
+
+// findChildWithMain returns the child whose main process has this pid, or nil.
+func (l *processTable) findChildWithMain(pid int) *proc {
+	for _, c := range l.byPID {
+		if c.Main != pid {
+			continue
+		}
+		if stat, err := leftover.ReadStat(pid); err == nil && stat.Start == c.MainStart {
+			return c
+		}
+	}
+	return nil
 }
 
 // rootOfMain returns the direct child of the keeper that is the main process of c or its ancestor. It

@@ -106,7 +106,7 @@ func (k *Keeper) reapChild(c *proc) {
 	}
 	switch {
 	case !c.MainEnded:
-		c.status, c.orphanStatus = status, 0
+		c.status, c.orphanStatus = cmp.Or(status, c.EarlyMainStatus), 0
 	case unnamed:
 		c.orphanStatus = cmp.Or(c.orphanStatus, status)
 		if next == 0 {

@@ -48,6 +48,7 @@ type mainProcess struct {
 	crashed      bool      // it has exited, and not with code 0
 	missingSince time.Time // since when the child has had no main process
 	timer        *time.Timer
+	exit         exitWatch
 }
 
 // awaitsPIDFile reports whether the child has a pid file that has not named a process yet.
@@ -78,6 +79,12 @@ func (r *Runner) setMainProcess(p *proc, pid int) bool {
 	if pid == p.pid && !awaited && !p.main.ended {
 		return true
 	}
+	exit := watchExit(pid, stat.Start)
+	if exit.pid == 0 { // it has just been reaped
+		return false
+	}
+	p.main.exit.close()
+	p.main.exit = exit
 	p.pid, p.startTime = pid, stat.Start
 	p.main.PID, p.main.Start = pid, stat.Start
 	p.main.missingSince = time.Time{}

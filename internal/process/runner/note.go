@@ -107,6 +107,7 @@ func (p *proc) restoreFromNote(n note) {
 	p.main.mainNote = n.Main
 	if n.Main.PID != 0 {
 		p.pid, p.startTime = n.Main.PID, n.Main.Start
+		p.main.exit = watchExit(p.pid, p.startTime)
 	}
 	p.output.config = cmp.Or(n.Log, &logs.Config{Since: p.start.forkedAt})
 	p.secrets.hasFolder = n.Secret

@@ -73,7 +73,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	delete(r.byID, p.id)
 	left := sanitizeText(p.hideSecrets(string(m.Note)), maxStatusBytes)
 	end := Event{Code: -1, Remark: textutil.JoinClauses(p.stop.describeGraceOverrun(left), p.notify.describeErrno())}
-	if ws := syscall.WaitStatus(m.Number); ws.Signaled() {
+	if ws := p.exitStatus(syscall.WaitStatus(m.Number)); ws.Signaled() {
 		end.Signal = wire.SignalName(ws.Signal())
 	} else {
 		end.Code = ws.ExitStatus()
@@ -103,6 +103,7 @@ func (r *Runner) finishProc(p *proc, end Event) {
 	}
 	r.stopTimer(p)
 	r.closeNotifySocket(p)
+	p.main.exit.close()
 	r.releaseContainer(p)
 	if !r.isDetachedOrLost() { // otherwise the start may fail only because this runner is ending
 		r.pacing.unforked.Remove(p.key)

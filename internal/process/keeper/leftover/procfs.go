@@ -18,6 +18,8 @@ type Stat struct {
 	Group   int
 	Session int
 	Start   uint64 // clock ticks since boot: with the pid and the boot id it names a process for ever
+	// ExitStatus is the wait status of a zombie. It is 0 for other processes, and without the permission to read it.
+	ExitStatus int
 }
 
 // ReadStat reads the Stat of a process. It returns os.ErrNotExist if there is none. Since it runs
@@ -51,11 +53,14 @@ func parseStat(line []byte) (Stat, error) {
 		return Stat{}, fmt.Errorf("cannot read stat line %q: too short", line)
 	}
 	s := Stat{State: f[0][0]}
-	var errs [4]error
+	var errs [5]error
 	s.Group, errs[0] = strconv.Atoi(f[2])
 	s.Session, errs[1] = strconv.Atoi(f[3])
 	s.Start, errs[2] = strconv.ParseUint(f[19], 10, 64)
 	s.Parent, errs[3] = strconv.Atoi(f[1])
+	if s.State == 'Z' && len(f) >= 50 {
+		s.ExitStatus, errs[4] = strconv.Atoi(f[49])
+	}
 	return s, errors.Join(errs[:]...)
 }
 
