@@ -96,6 +96,8 @@ type order struct {
 	awaited bool
 	// writers is tree.Order.Writers.
 	writers []tree.VolumeWriter
+	// sites is tree.Order.Sites.
+	sites []tree.Site
 	// onlyReplica is tree.Order.OnlyReplica.
 	onlyReplica bool
 	// sharedUses is tree.Order.SharedUses.

@@ -28,6 +28,8 @@ type Ports interface {
 	Open(ref tree.Ref, p *tree.Program, token fence.Token) (v tree.Variables, listens []sockets.Port, memo string, err error)
 	// Variables returns the values that Open has returned, for a process that is running. The caller may add to them.
 	Variables(ref tree.Ref, p *tree.Program) (tree.Variables, error)
+	// SetSites says which URLs the ports of p have. It does nothing unless Open has given the process those ports.
+	SetSites(ref tree.Ref, p *tree.Program, sites []tree.Site)
 	// Up reports that the process is up. Close reports that it has exited.
 	Up(tree.Ref)
 	Close(tree.Ref)
@@ -60,6 +62,7 @@ func (noPorts) Hold(time.Duration)           {}
 func (noPorts) Services() netns.Services     { return nil }
 
 func (noPorts) PrepareContainer(string, *tree.Container) bool { return true }
+func (noPorts) SetSites(tree.Ref, *tree.Program, []tree.Site) {}
 
 func (noPorts) Variables(tree.Ref, *tree.Program) (tree.Variables, error) {
 	return make(tree.Variables), nil
@@ -105,6 +108,7 @@ func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) (tree.Variab
 		a.endLife(e, l, exit)
 		return nil, false
 	}
+	a.cfg.Ports.SetSites(how.Ref, o.program, o.sites)
 	how.Listens, how.Memo = listens, memo
 	l.reportSpawned = l.reportSpawned || len(listens) > 0
 	return values, true

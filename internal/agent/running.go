@@ -28,6 +28,15 @@ func (a *Agent) updateLogAges(orders []link.Order) {
 	}
 }
 
+// updateSites gives the ports of running lives the URLs from their latest orders.
+func (a *Agent) updateSites(orders []link.Order) {
+	for i := range orders {
+		if o := &orders[i]; o.Program != nil && len(o.Program.Ports) > 0 {
+			a.cfg.Ports.SetSites(o.Ref, o.Program, o.Sites)
+		}
+	}
+}
+
 // updatePauses passes the pauses in the latest orders on to the running lives.
 func (a *Agent) updatePauses(orders []link.Order) {
 	for i := range orders {

@@ -92,7 +92,7 @@ func (t *table) putOrder(in link.Order, now time.Time) {
 	o.generation = in.Generation
 	o.instance, o.onlyReplica = in.Instance, in.OnlyReplica
 	o.position, o.sharedUses, o.writers = in.Position, in.SharedUses, in.Writers
-	o.exits = in.Exits
+	o.exits, o.sites = in.Exits, in.Sites
 	o.reloads, o.paused = in.Reloads, in.Paused
 	o.digest = in.Digest
 	o.awaited = isAwaited(&in)

@@ -127,6 +127,7 @@ func (a *Agent) applyOrders(d *link.Down, at logPosition) {
 	a.seen = at
 	a.updateStopSettings(d.Orders)
 	a.updateLogAges(d.Orders)
+	a.updateSites(d.Orders)
 	a.updatePauses(d.Orders)
 	a.updateWaitingStarts(d.Orders)
 	kept, exclusive := a.table.ordersWithDigests(d.Kept)

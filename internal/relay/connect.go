@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/keys"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/internal/relay/route"
@@ -301,7 +302,7 @@ func (r *relay) hasReadyProgram(addressID string) bool {
 	q := a.newQuestion(a.Protocol.Networks()[0])
 	q.Check, q.Published = true, a.Publish != 0
 	if a.HasURL && a.Publish == 0 {
-		q.Use = proxy.OneRequest
+		q.Use, q.Route = proxy.OneRequest, r.findSiteRoute(func(to site.Route) bool { return to.Address == a.id })
 	}
 	changed := a.changed.nextFiring()
 	_, complete := r.backendsOf(a, q)

@@ -5,12 +5,14 @@ import (
 	"net"
 	"net/netip"
 	"path"
+	"reflect"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/base/proxyproto"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/relay/proxy"
@@ -51,6 +53,8 @@ type question struct {
 	Direct bool `json:",omitzero"`
 	// Use is set if the client is the proxy for URLs.
 	Use proxy.Use `json:",omitzero"`
+	// Route is the route that has admitted the requests of the proxy. Version 0.9 neither sends nor reads it.
+	Route *site.Route `json:",omitzero"`
 
 	// admits, if set, selects the instances to ask. It is not sent.
 	admits func(link.Backend) bool
@@ -88,7 +92,10 @@ func (r *relay) setRuns(list []Run) {
 		if in.Shut && !x.Shut {
 			r.wg.Go(func() { r.drainRun(x, in.Listens()) })
 		}
-		if in.Shut && !x.Shut || x.Up && !in.Up {
+		if in.SitesUnknown {
+			in.Sites = x.Sites
+		}
+		if in.Shut && !x.Shut || x.Up && !in.Up || !reflect.DeepEqual(x.Sites, in.Sites) {
 			for f := range x.entered {
 				f.endReuse()
 			}
@@ -195,7 +202,7 @@ func (r *relay) newFlowIfAllowed(q question) (*flow, tree.Port) {
 		return nil, tree.Port{}
 	}
 	f := &flow{netns: x.Netns, path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp", isDirect: q.Direct, use: q.Use, epoch: x.Epoch}
-	i := x.findPort(q)
+	i := x.choosePort(q)
 	if i < 0 || q.Published && x.listensOnlyOnIPv6(x.Ports[i]) {
 		return nil, tree.Port{}
 	}

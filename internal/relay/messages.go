@@ -64,6 +64,10 @@ type Run struct {
 	Fence fence.Token
 	// Ports are the run's ports. Listen is set in each of them.
 	Ports []tree.Port
+	// Sites is tree.Order.Sites. SitesUnknown is true if the agent has adopted the run, and has not received its order yet.
+	// The relay then keeps the sites that it has.
+	Sites        []tree.Site `json:",omitempty"`
+	SitesUnknown bool        `json:",omitempty"`
 	// If Checked is true, the run gets connections only while it is Up, except at an address of its own
 	// (tree.Port.Each). Otherwise it gets them as soon as it listens.
 	Checked, Up bool

@@ -27,26 +27,26 @@ func (c *requestConn) AwaitAlternative(ctx context.Context) proxy.Conn {
 	r := c.r
 	r.mu.Lock()
 	defer context.AfterFunc(c.f.address.ctx, cancel)()
-	f := r.awaitAlternative(ctx, c.f, first.t)
+	f := r.awaitAlternative(ctx, c.f, first.t, c.f.address.newRequestQuestion(c.route, proxy.ManyRequests))
 	r.mu.Unlock()
 	if f == nil {
 		return nil
 	}
-	return r.newRequestConn(f)
+	return r.newRequestConn(f, c.route)
 }
 
 // awaitAlternative returns a second flow for the request on first, which uses the tunnel t. It returns nil when ctx ends. The
 // caller holds mu, which is released meanwhile.
-func (r *relay) awaitAlternative(ctx context.Context, first *flow, t *tunnel) (f *flow) {
+func (r *relay) awaitAlternative(ctx context.Context, first *flow, t *tunnel, q question) (f *flow) {
 	for checked := int32(0); f == nil && ctx.Err() == nil; {
 		switch outage := r.outageOf(first.node); {
 		case outage != nil:
-			f = r.connectDuring(ctx, outage, first.address)
+			f = r.connectDuring(ctx, outage, first.address, q)
 		case checked < first.outages.Load():
 			// The node is back. The request stays where it is, unless TCP's growing delays still hold up its tunnel.
 			checked = first.outages.Load()
 			if r.isStalled(ctx, t) {
-				f = r.connectDuring(ctx, r.ctx, first.address)
+				f = r.connectDuring(ctx, r.ctx, first.address, q)
 			}
 		default:
 			began := r.outageBegan.nextFiring()
@@ -63,11 +63,10 @@ func (r *relay) awaitAlternative(ctx context.Context, first *flow, t *tunnel) (f
 
 // connectDuring waits in the queue of an address until an instance accepts a repeated request. It returns nil when ctx or
 // period ends. The caller holds mu, which is released meanwhile.
-func (r *relay) connectDuring(ctx, period context.Context, a *address) (f *flow) {
+func (r *relay) connectDuring(ctx, period context.Context, a *address, q question) (f *flow) {
 	during, cancel := context.WithCancel(period) // so it ends under mu, before the node that has returned can be asked
 	defer cancel()
 	defer context.AfterFunc(ctx, cancel)()
-	q := a.newRequestQuestion(proxy.ManyRequests)
 	for line := &a.queue.due; f == nil && during.Err() == nil; line = &a.queue.idle {
 		f = r.waitAndConnect(during, a, q, line)
 	}

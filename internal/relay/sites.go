@@ -19,9 +19,10 @@ type siteService struct {
 	// ports has the port for HTTP and the port for HTTPS. It is nil if this node does not listen.
 	ports []int
 	// hasLocalName is true if a host is below "localhost", which clients resolve to 127.0.0.1.
-	hasLocalName bool
-	conns        int // of clients; they are counted apart from relay.busy, so that a flood cannot lock out other ports
-	held         int // requests that wait for a program, apart from relay.held
+	hasLocalName  bool
+	conns         int // of clients; they are counted apart from relay.busy, so that a flood cannot lock out other ports
+	held          int // requests that wait for a program, apart from relay.held
+	routesChanged signal
 }
 
 // updateSites gives the proxy the known sites, and reports whether the frontends must change. The caller holds mu.
@@ -34,6 +35,7 @@ func (r *relay) updateSites() (needsOtherSockets bool) {
 		s.proxy = proxy.New(requestGates{r}, r.node.RequestLog)
 	}
 	s.proxy.SetSites(table, r.known.Certificates)
+	s.routesChanged.fire()
 	ports, hadLocalName := s.ports, s.hasLocalName
 	s.ports = nil
 	if table != nil && table.Listens {
@@ -42,6 +44,19 @@ func (r *relay) updateSites() (needsOtherSockets bool) {
 		s.hasLocalName = slices.ContainsFunc(table.Routes, func(r site.Route) bool { return site.IsInDomains(r.Host, []string{"localhost"}) })
 	}
 	return !slices.Equal(ports, s.ports) || hadLocalName != s.hasLocalName
+}
+
+// findSiteRoute returns the first matching route that leads to a program, or nil. The caller holds mu.
+func (r *relay) findSiteRoute(matches func(site.Route) bool) *site.Route {
+	if r.known.Sites == nil {
+		return nil
+	}
+	for i, route := range r.known.Sites.Routes {
+		if route.RedirectTo == "" && matches(route) {
+			return &r.known.Sites.Routes[i]
+		}
+	}
+	return nil
 }
 
 // siteFrontends lists the sockets for requests. They listen on all addresses, because Node.Bind is usually private, unless

@@ -21,6 +21,29 @@ func (t *Tree) FormerRoutes() []site.Route {
 	return nil
 }
 
+// sitesOf returns the sites of the revision that the worker n runs. n.spec has the newest sites, also while n keeps a previous
+// program. It returns nil if the tree no longer stores that revision, unless the ports are still the same.
+func (t *Tree) sitesOf(n *node) []tree.Site {
+	if n.nextSpec == nil || len(n.spec.Sites) == 0 {
+		return n.spec.Sites
+	}
+	previous := t.updates.rollbackSpec()
+	if v := t.revisions.findVersion(t.revisions.revisionOf(n)); v != nil {
+		previous = &v.Spec
+	}
+	candidates := []*tree.ChildSpec{n.nextSpec}
+	if previous != nil {
+		own, _ := childAt(*previous, n.pathInSpec())
+		candidates = []*tree.ChildSpec{own, n.nextSpec}
+	}
+	for _, c := range candidates {
+		if c != nil && c.Program != nil && slices.Equal(c.Program.Ports, n.spec.Program.Ports) {
+			return c.Sites
+		}
+	}
+	return nil
+}
+
 // EachTrial visits each worker that serves with its update, while a failure would still fail the update. since is when
 // that began.
 func (t *Tree) EachTrial(visit func(worker tree.Ref, since time.Duration, policy tree.UpdatePolicy)) {

@@ -38,7 +38,7 @@ func (t *Tree) orderFor(n *node) (string, tree.Order, bool) {
 		Path:   n.path, Epoch: l.Epoch, Program: n.currentProgram(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
 		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instanceName(), Reloads: t.nodes.reloadsOnFileChange(n),
 	}
-	o.Paused = n.effectivePause() != nil
+	o.Paused, o.Sites = n.effectivePause() != nil, t.sitesOf(n)
 	o.LeaseOnly = l.Exclusive && n.needsLeaseOnlyForMirror()
 	o.OnlyReplica = o.Program != nil && o.Program.HasOwnNetwork() && t.pools.isOnlyReplica(n)
 	if l.Phase == tree.PhaseStarting {

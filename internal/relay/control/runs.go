@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -168,7 +169,7 @@ func (c *Controller) Adopt(memo string, stopping bool) {
 		return // it has no ports
 	}
 	x.Up = c.cfg.Machine.Serves(x.Ref)
-	x.Shut, x.drained = stopping, stopping
+	x.Shut, x.drained, x.SitesUnknown = stopping, stopping, true
 	if other := c.runs[x.Path]; other != nil {
 		if other.Epoch > x.Epoch {
 			return // the process has exited, but the agent has not got that event yet
@@ -198,6 +199,27 @@ func (c *Controller) updateRun(ref tree.Ref, do func(*run)) (found bool) {
 	do(x)
 	c.queueRunsUpdate()
 	return true
+}
+
+// SetSites implements agent.Ports. The order of a run that is about to be replaced already has the next program. The sites of
+// that program do not describe the run.
+func (c *Controller) SetSites(ref tree.Ref, p *tree.Program, sites []tree.Site) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	x := c.runs[ref.Path]
+	if x == nil || x.Ref != ref || !slices.EqualFunc(x.Ports, p.Ports, isOpenedFrom) {
+		return
+	}
+	if x.SitesUnknown || !reflect.DeepEqual(x.Sites, sites) {
+		x.Sites, x.SitesUnknown = sites, false
+		c.queueRunsUpdate()
+	}
+}
+
+// isOpenedFrom reports whether the port of a run is a port of a program, apart from the number that Open has chosen.
+func isOpenedFrom(opened, declared tree.Port) bool {
+	declared.Listen = cmp.Or(declared.Listen, opened.Listen)
+	return opened == declared
 }
 
 // Up implements agent.Ports.

@@ -90,7 +90,7 @@ func (s *Server) requestOnce(ctx context.Context, to *route, instance string, li
 		r.AddCookie(cookie)
 	}
 	rewriteRequest(&httputil.ProxyRequest{In: r, Out: r})
-	answer, _, err := s.sendOnce(r, Target{Address: to.Address, Use: x.use, Only: instance}, nil)
+	answer, _, err := s.sendOnce(r, Target{Route: &to.Route, Use: x.use, Only: instance}, nil)
 	if err != nil && x.hasSeenOutage.Load() {
 		return nil, ErrNoInstance // the program is not to blame
 	}

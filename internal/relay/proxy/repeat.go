@@ -75,7 +75,7 @@ func (s *Server) runSecondAttempt(waiting context.Context, race *race, first *pr
 	if gate == nil {
 		return
 	}
-	c, err := s.newProgramConn(waiting, gate, first.key.address, first.key.http2)
+	c, err := s.newProgramConn(waiting, gate, first.key.route, first.key.http2)
 	if err != nil {
 		return
 	}

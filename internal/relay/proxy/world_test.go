@@ -34,7 +34,7 @@ func (w *world) Connect(ctx context.Context, target Target) (Conn, error) {
 	}
 	near, far := net.Pipe()
 	w.program.add(far)
-	return testConn{near, target.Address}, nil
+	return testConn{near, target.Route.Address}, nil
 }
 
 func inWorld(t *testing.T, table site.Table, test func(*world)) {

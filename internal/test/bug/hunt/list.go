@@ -234,6 +234,7 @@ var bugs = []bug{
 	bug{name: "forwarding-not-guarded", what: "the machine forwards packets for other machines"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
 
 	{name: "stop-ignores-requests", promise: "P31", what: "a planned stop does not wait for the requests to a URL", pkg: "internal/relay", test: "TestPlannedStopsFailNoRequest", says: "P31: "},
+	{name: "url-finds-port-by-name", promise: "P31", what: "a request goes to the port that has its URL only in the next revision", pkg: "internal/relay", test: "TestURLLeadsToItsPortInTheRevisionOfTheRun", says: "P31: "},
 	{name: "post-repeated", promise: "P31", what: "a POST is repeated after the program has closed the connection", pkg: "internal/relay", test: "TestOnlySafeRequestsAreRepeated", says: "P31: "},
 	{name: "post-sent-elsewhere", promise: "P31", what: "a POST is repeated when its node is unreachable", pkg: "internal/relay", test: "TestOnlySafeRequestsLeaveUnreachableNode", says: "P31: "},
 	{name: "get-waits-for-unreachable", promise: "P31", what: "a GET waits for an unreachable node although another instance is ready", pkg: "internal/relay", test: "TestOnlySafeRequestsLeaveUnreachableNode", says: "P31: "},
