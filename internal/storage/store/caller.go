@@ -15,7 +15,7 @@ const (
 // Caller is the authenticated node that sent a request. It may be the store's own node.
 type Caller struct {
 	ID string
-	// Worker is set for a worker node.
+	// Worker is set for a worker node, unless it is the store's own node. It limits what the caller may do.
 	Worker bool
 }
 

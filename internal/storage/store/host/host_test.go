@@ -144,10 +144,14 @@ func newRig(t *testing.T, dir string, services Services) *rig {
 }
 
 func newRigWithDataDir(t *testing.T, dir, dataDir string, services Services) *rig {
+	return newRigOfNode(t, "n1", dir, dataDir, services)
+}
+
+func newRigOfNode(t *testing.T, nodeID, dir, dataDir string, services Services) *rig {
 	// The path is too long for a unix socket.
 	sockets := filepath.Join(t.TempDir(), strings.Repeat("long", 30))
 	h := New(Config{
-		Dir: dir, ClusterID: "c-1", NodeID: "n1", AllowTmpfs: true,
+		Dir: dir, ClusterID: "c-1", NodeID: nodeID, AllowTmpfs: true,
 		DataDir:   dataDir,
 		SocketDir: sockets, Node: fakeNode{}, HasKeys: func() bool { return true },
 	})
@@ -212,6 +216,18 @@ func TestUnusedStoreCostsNothing(t *testing.T) {
 		if _, err := os.Stat(dir); err == nil || len(services.pids()) > 0 {
 			t.Errorf("%s exists, or processes run: %v", dir, services.pids())
 		}
+	}
+}
+
+// The notices of a store are in its report.
+func TestWorkerNodeReadsTheReportOfItsOwnStore(t *testing.T) {
+	g := newRigOfNode(t, keys.WorkerID([]byte("key")), filepath.Join(t.TempDir(), "store"), t.TempDir(), nil)
+	sent := g.sendPlan(planToFetch)
+	if report, err := g.client.WaitReport(t.Context(), plan.Report{}); err != nil || report.Run != sent.Run {
+		t.Errorf("got %+v, %v", report, err)
+	}
+	if _, err := g.clientOf(keys.WorkerID([]byte("other")), false).WaitReport(t.Context(), plan.Report{}); !errors.Is(err, store.ErrForbidden) {
+		t.Errorf("another worker node: %v", err)
 	}
 }
 

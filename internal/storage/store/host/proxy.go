@@ -58,7 +58,7 @@ func (h *Host) serveRequest(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	r = r.Clone(r.Context()) // the server must keep the original body, which AnswerWithoutStore may replace
-	store.SetCaller(r.Header, store.Caller{ID: id, Worker: keys.IsWorker(id)})
+	store.SetCaller(r.Header, store.Caller{ID: id, Worker: keys.IsWorker(id) && id != h.cfg.NodeID})
 	if !store.Exists(h.cfg.Dir) && h.answerWithoutStore(w, r) {
 		return
 	}
