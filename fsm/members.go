@@ -9,13 +9,20 @@ import (
 
 // This file passes the list of nodes to the trees that have children with each_node.
 
+// Member describes the node for a tree.
+func (n *Node) Member() tree.Member {
+	return tree.Member{ID: n.ID, Name: n.Name, Labels: n.Labels, Here: n.Eligible(), Untrusted: n.IsUntrusted()}
+}
+
 // clusterMembers returns the nodes of the cluster. Lost nodes are included, because they may come back
-// under their name.
-func (s *state) clusterMembers() []tree.Member {
+// under their name. Only a tree with Spec.HasLevel9Rules learns which nodes are untrusted.
+func (s *state) clusterMembers(hasLevel9Rules bool) []tree.Member {
 	members := make([]tree.Member, 0, len(s.nodes))
 	for _, id := range s.nodeIDs() {
 		if n := s.nodes[id]; n.State != NodeGone && !n.Succeeded {
-			members = append(members, tree.Member{ID: n.ID, Name: n.Name, Labels: n.Labels, Here: n.Eligible()})
+			m := n.Member()
+			m.Untrusted = m.Untrusted && hasLevel9Rules
+			members = append(members, m)
 		}
 	}
 	return members
@@ -24,19 +31,20 @@ func (s *state) clusterMembers() []tree.Member {
 // sendMembersToTrees sends the current list of nodes to the trees that need it. If there is such a tree,
 // it takes one position in the entry, as the command that changed the nodes does.
 func (s *state) sendMembersToTrees() (all []tree.Decision) {
-	var in *tree.Nodes
+	members := make(map[bool][]tree.Member) // by Spec.HasLevel9Rules
 	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
 		t := s.trees[name]
 		if !t.FollowsNodes() {
 			continue
 		}
-		if in == nil {
-			in = &tree.Nodes{Members: s.clusterMembers()}
+		hasRules := t.Spec().HasLevel9Rules
+		if members[hasRules] == nil {
+			members[hasRules] = s.clusterMembers(hasRules)
 		}
-		ds, _ := s.stepTreeSamePos(t, *in) // ErrStale if nothing changed for this tree
+		ds, _ := s.stepTreeSamePos(t, tree.Nodes{Members: members[hasRules]}) // ErrStale if nothing changed for this tree
 		all = append(all, ds...)
 	}
-	if in != nil {
+	if len(members) > 0 {
 		s.pos++
 	}
 	return all

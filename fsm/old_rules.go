@@ -71,6 +71,8 @@ const (
 	suspicionLevel = 9
 	// adoptionLevel sets Spec.HasLevel9Rules in an apply.
 	adoptionLevel = 9
+	// trustLevel brought Node.Trust.
+	trustLevel = 9
 )
 
 // oldRulesApply reports whether the state is below the newest level.
@@ -101,6 +103,8 @@ func (s *state) oldRulesLackClosedListen() bool { return s.level < closedListenL
 func (s *state) oldRulesKeepOnlyTiedRuns() bool { return s.level < keepUnreplacedLevel }
 
 func (s *state) oldRulesLackFenceTime() bool { return s.level < fenceTimeLevel }
+
+func (s *state) oldRulesLackTrust() bool { return s.level < trustLevel }
 
 func (s *state) oldRulesLackAdoption() bool { return s.level < adoptionLevel }
 

@@ -112,6 +112,9 @@ func (n *Node) isCandidateFor(req *tree.Request) bool {
 	if n.State == NodeGone || n.Succeeded || n.Labels[tree.EmbeddedLabel] != "" || !req.Placement.NeedsAreMet(n.Labels) {
 		return false
 	}
+	if req.Private && !n.MayHoldPrivateData(&req.Placement) {
+		return false
+	}
 	only := req.Placement.Nodes // binding only for an instance that belongs to a node; otherwise a preference
 	return req.Home == "" || len(only) == 0 || slices.Contains(only, n.Name) || slices.Contains(only, n.ID)
 }

@@ -251,7 +251,7 @@ func (m *Machine) Successor(values Resealed, by string, data []byte, now, wait t
 }
 
 // keepCurrentAccess copies grants and keys from the current state, so that a restore does not bring back
-// what was revoked since the snapshot: people, keys, and nodes that have left.
+// what was revoked since the snapshot: people, keys, the trust in worker nodes, and nodes that have left.
 func (s *state) keepCurrentAccess(current *state) {
 	s.access, s.keys = current.access, current.keys
 	for id, n := range s.nodes { // order-free: each is changed alone
@@ -265,6 +265,7 @@ func (s *state) keepCurrentAccess(current *state) {
 			next = *now
 		default:
 			next.Profile = now.Profile // it says how long the node's lease is
+			next.Trust = now.Trust
 			next.Key = now.Key
 			next.Ephemeral = now.Ephemeral
 			next.Envelope = now.Envelope

@@ -120,7 +120,7 @@ type specsByName map[string]*tree.Spec
 // membersFor returns the nodes of the cluster if spec has children with each_node, and nil otherwise.
 func (s *state) membersFor(spec *tree.Spec) []tree.Member {
 	if spec.EachNode() {
-		return s.clusterMembers()
+		return s.clusterMembers(spec.HasLevel9Rules)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 
 // This file handles worker nodes, which run children and are trusted with nothing else. The record of a
 // worker node is created from its token before the node first starts. What the node reports later
-// changes neither its name nor the labels from its token.
+// changes neither its name, nor the labels and the trust from its token.
 
 // MaxWorkerTokens is how many tokens for worker nodes may be valid at a time.
 const MaxWorkerTokens = 1_000
@@ -23,6 +23,8 @@ type WorkerToken struct {
 	Labels map[string]string `cbor:"2,keyasint,omitempty"`
 	Until  time.Duration     `cbor:"3,keyasint,omitempty"` // cluster time; 0 means that it never expires
 	Once   bool              `cbor:"4,keyasint,omitempty"`
+	// Trusted makes the nodes that join with the token trusted.
+	Trusted bool `cbor:"5,keyasint,omitempty" json:"trusted" level:"9"`
 }
 
 func (t WorkerToken) isExpired(now time.Duration) bool { return t.Until > 0 && now >= t.Until }
@@ -63,11 +65,14 @@ func (s *state) enrollWorkerNode(e *Enrollment) (res Result) {
 	}
 	token := s.access.WorkerTokens[i]
 	n := &Node{
-		Node: link.Node{ID: e.ID, Name: e.Name, Labels: token.Labels}, Worker: true, Key: e.Key,
+		Node: link.Node{ID: e.ID, Name: e.Name, Labels: token.Labels}, Worker: true, Trust: trustOf(token.Trusted), Key: e.Key,
 		State: NodeDown, Since: s.clock, Fenced: true, Reason: "it has not started yet",
 	}
+	if s.oldRulesLackTrust() {
+		n.Trust = ""
+	}
 	other := s.nodeByName(e.Name)
-	if other != nil && other.State != NodeGone && !(other.Worker && maps.Equal(tree.WithoutPortLabels(other.Labels), n.Labels)) {
+	if other != nil && other.State != NodeGone && !n.mayTakeNameOf(other) {
 		return Result{Err: refusalError("worker.name", plainText(e.Name))}
 	}
 	if err := s.checkAdmission(nil, n.Node); err != nil {
@@ -84,6 +89,12 @@ func (s *state) enrollWorkerNode(e *Enrollment) (res Result) {
 	s.appendNodeRecord(n, "worker.enrolled")
 	res.Decisions = append(res.Decisions, s.sendMembersToTrees()...)
 	return res
+}
+
+// mayTakeNameOf reports whether the new worker node n may replace a member. Children ask for nodes by name, so n must be a node of
+// the same kind.
+func (n *Node) mayTakeNameOf(other *Node) bool {
+	return other.Worker && maps.Equal(tree.WithoutPortLabels(other.Labels), n.Labels) && (other.IsUntrusted() || !n.IsUntrusted())
 }
 
 // withEnrolledIdentity replaces the name, labels and key that a worker node reports with the values in

@@ -11,6 +11,8 @@ type Member struct {
 	Labels map[string]string `json:"labels,omitempty"`
 	// Here says that children can run on the node now. A node that is lost or drained is still a member.
 	Here bool `json:"here,omitempty"`
+	// Untrusted is true for a worker node that is not trusted; see MayHoldPrivateData.
+	Untrusted bool `json:"untrusted,omitempty" level:"9"`
 }
 
 // Nodes lists all nodes of the cluster. A child with each_node gets an instance on each new node
@@ -22,9 +24,13 @@ type Nodes struct {
 
 func (Nodes) isInput() {}
 
-// matchesPlacement reports whether an each_node child with the placement p has an instance on the node.
-// If p lists nodes, the child has instances only on these nodes.
-func (m *Member) matchesPlacement(p *Placement) bool {
+// getsInstance reports whether the each_node child c has an instance on the node. If c lists nodes, it has
+// instances only on these nodes.
+func (m *Member) getsInstance(c *ChildSpec) bool {
+	p := &c.Placement
+	if c.Program.HasPrivateData() && !m.MayHoldPrivateData(p) {
+		return false
+	}
 	return p.NeedsAreMet(m.Labels) && (len(p.Nodes) == 0 || slices.Contains(p.Nodes, m.Name) || slices.Contains(p.Nodes, m.ID))
 }
 

@@ -57,6 +57,7 @@ func (s *survey) checkVolumes() {
 		s.checkStore(n.ID)
 		s.announceTakeovers(n)
 	}
+	s.checkUntrustedNodes()
 	for _, volume := range s.volumes {
 		s.pinned = s.pinned || volume.Exists()
 		s.checkMirror(volume)

@@ -213,6 +213,17 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 		n := link.Node{ID: ref.ID, Name: name, Boot: "b", BootSeq: 1, CPU: 4000, Memory: 8 << 30, Version: "v1"}
 		w.must(json.Unmarshal([]byte(more), &n))
 		return fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: n}}
+	case "worker-node": // it is trusted
+		hash := access.Hash(name)
+		return fsm.Command{Type: fsm.TypeAccess, Access: map[string]*fsm.AccessChange{
+			"close":  {Close: true},
+			"token":  {WorkerToken: &fsm.WorkerToken{Hash: hash, Trusted: true}},
+			"enroll": {Enroll: &fsm.Enrollment{Token: hash, ID: ref.ID, Name: name, Key: hash}},
+		}[more]}
+	case "worker-up":
+		return fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Worker: true, Node: link.Node{ID: ref.ID, Boot: "b", BootSeq: 1, Version: "v1"}}}
+	case "trust", "untrust":
+		return fsm.Command{Type: fsm.TypeTrust, Node: &fsm.NodeRef{ID: ref.ID, On: verb == "trust"}}
 	case "lose":
 		ref.Reason = cmp.Or(more, ref.Reason)
 		return fsm.Command{Type: fsm.TypeNodeLost, Node: ref}

@@ -78,9 +78,10 @@ type LoggedIn struct {
 
 // WorkerTerms are the options of a token for worker nodes.
 type WorkerTerms struct {
-	Labels map[string]string `json:"labels,omitempty" maxProperties:"32" doc:"Labels of the nodes that join with it"`
-	For    string            `json:"for,omitempty" maxLength:"32" doc:"When the token expires. By default it is valid until the next rotate or lock" example:"1h"`
-	Once   bool              `json:"once,omitempty" doc:"Only one node can join with it"`
+	Labels  map[string]string `json:"labels,omitempty" maxProperties:"32" doc:"Labels of the nodes that join with it"`
+	For     string            `json:"for,omitempty" maxLength:"32" doc:"When the token expires. By default it is valid until the next rotate or lock" example:"1h"`
+	Once    bool              `json:"once,omitempty" doc:"Only one node can join with it"`
+	Trusted bool              `json:"trusted,omitempty" doc:"The nodes that join with it can get the secrets, volumes and backups of any child"`
 }
 
 // WorkerToken is a token for worker nodes. It cannot be retrieved again.

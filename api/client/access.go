@@ -143,6 +143,16 @@ func fetchCA(ctx context.Context, token access.Login, dial dialFunc) (ca string,
 	return "", 0, errors.Join(errs...)
 }
 
+// Trust lets a worker node get the secrets, volumes and backups of any child.
+func (c *Client) Trust(ctx context.Context, node string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/trust", nil)
+}
+
+// Untrust lets a worker node get secrets, volumes and backups only for children that ask for it.
+func (c *Client) Untrust(ctx context.Context, node string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/untrust", nil)
+}
+
 // WorkerToken makes a token with which machines join as worker nodes.
 func (c *Client) WorkerToken(ctx context.Context, terms apitype.WorkerTerms) (apitype.WorkerToken, error) {
 	return postJSON[apitype.WorkerToken](ctx, c, "/v1/worker-tokens", terms)

@@ -28,7 +28,7 @@ import (
 // allCommands lists every command. A visible command also needs a place in commandGroups and an entry in commandExamples.
 func allCommands(sig *signals.Handler) []*cli.Command {
 	return append(daemon.Commands(sig),
-		admin.MachinesCommand(), upgrade.Command(), admin.TokenCommand(), move.LeaveCommand(),
+		admin.MachinesCommand(), upgrade.Command(), admin.TokenCommand(), admin.TrustCommand(), admin.UntrustCommand(), move.LeaveCommand(),
 		apply.ValidateCommand(), apply.PlanCommand(), apply.Command(), apply.DeleteCommand(),
 		apply.RolloutCommand(), apply.ImportCommand(), apply.SchemaCommand(), whatif.PolicyCommand(), whatif.SimulateCommand(),
 		inspect.StatusCommand(), inspect.TreeCommand(), inspect.NodesCommand(),

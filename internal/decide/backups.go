@@ -136,7 +136,7 @@ func whyNodeIsDown(v fsm.View, id string) string {
 }
 
 // decideBeginning chooses the node for the copy. The copy stays on the home only if a repository gets it afterwards, or if
-// the cluster has no other node.
+// the cluster has no other node that may have it.
 func decideBeginning(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.BackupRun) (op fsm.BackupOp, node, why string) {
 	volumes := v.ExistingVolumes(set.Volumes)
 	if len(volumes) == 0 {
@@ -151,7 +151,7 @@ func decideBeginning(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.B
 	}
 	result := chooseOtherNode(v, now, volumes, failedNode)
 	isOtherMember := func(n *fsm.Node) bool {
-		return n.ID != volumes[0].Home && volumestatus.AvailabilityOn(n) != volumestatus.HomeGone
+		return n.ID != volumes[0].Home && volumestatus.AvailabilityOn(n) != volumestatus.HomeGone && mayHoldVolume(v, volumes[0].Name, n.ID)
 	}
 	switch {
 	case result.Node != "":
@@ -189,7 +189,7 @@ func mayReplaceCopy(v fsm.View, set fsm.BackupSet, wall tree.WallTime) bool {
 }
 
 // WouldReplaceBackup reports whether a set needs a run before its next due time, and could get it now. That is so if its
-// copy is from before a restore, has left with its node, or is on the volumes' home or on a drained node.
+// copy is from before a restore, has left with its node, or is on the volumes' home, a drained node or an untrusted node.
 func WouldReplaceBackup(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
 	volumes := v.ExistingVolumes(set.Volumes)
 	if len(volumes) == 0 || whyNodeIsDown(v, volumes[0].Home) != "" || v.WhatBackupWaitsFor(set) != "" {
@@ -200,7 +200,8 @@ func WouldReplaceBackup(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
 	switch {
 	case !exists && volumes[0].RestoredFrom == 0 && v.BackupJob(set.Path).LastSuccess < tree.WallTime(volumes[0].Since):
 		return false // it has never had a copy
-	case volumestatus.AvailabilityOn(holder) == volumestatus.HomeGone, volumes[0].RestoredFrom != 0 && c.Number < volumes[0].Generation:
+	case volumestatus.AvailabilityOn(holder) == volumestatus.HomeGone, volumes[0].RestoredFrom != 0 && c.Number < volumes[0].Generation,
+		c.Node != volumes[0].Home && !mayHoldVolume(v, c.Volume, c.Node):
 		op, _, _ := decideBeginning(v, now, set, fsm.BackupRun{})
 		return op == fsm.BackupBegin
 	case len(v.Roster().All()) == 1 || c.Node != volumes[0].Home && !holder.Draining:

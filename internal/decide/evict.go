@@ -8,11 +8,11 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Unfit is a child whose node no longer has all the labels that the child needs.
+// Unfit is a child whose node no longer has all the labels that the child needs, or may not have its secrets.
 type Unfit struct {
 	tree.Ref
 	Node string // id
-	Why  string // which label
+	Why  string // which label, or that the node is untrusted
 	// Stays is the reason why the child cannot move. It is empty if the child can move now.
 	Stays string
 }
@@ -26,14 +26,14 @@ func findUnfitInTrees(v fsm.View, trees []string) []Unfit {
 		return nil
 	}
 	nodes := v.Roster().All()
-	labels := make(map[string]map[string]string, len(nodes))
+	members := make(map[string]tree.Member, len(nodes))
 	for _, n := range nodes {
-		labels[n.ID] = n.Labels
+		members[n.ID] = n.Member()
 	}
 	var all []Unfit
 	var reqs []tree.Request
 	for _, name := range trees {
-		for _, u := range v.Tree(name).Unfit(labels) {
+		for _, u := range v.Tree(name).Unfit(members) {
 			one := Unfit{Ref: u.Ref, Node: u.Node}
 			if u.Paused != nil {
 				one.Stays = u.Paused.String()

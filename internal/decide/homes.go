@@ -20,12 +20,16 @@ import (
 
 // CheckPlacement returns an error if a tree file would keep a child from starting on the only nodes that it may use.
 func CheckPlacement(v fsm.View, next *tree.Spec) error {
-	return cmp.Or(checkPins(v, next), checkHomes(v, next))
+	return cmp.Or(checkPins(v, next), checkTiesToUntrustedNodes(v, next), checkHomes(v, next))
 }
 
 // CheckPlacementOfRollback is like CheckPlacement, for a previous revision.
 func CheckPlacementOfRollback(v fsm.View, previous *tree.Spec) error {
-	return cmp.Or(checkPinsOfRollback(v, previous), checkHomes(v, previous))
+	if t := v.Tree(previous.Name); t != nil && t.Spec().HasLevel9Rules { // a rollback keeps them
+		previous = new(*previous)
+		previous.HasLevel9Rules = true
+	}
+	return cmp.Or(checkPinsOfRollback(v, previous), checkTiesToUntrustedNodes(v, previous), checkHomes(v, previous))
 }
 
 // checkHomes follows the update in the order of the file. It assumes that a changed worker which is free to move makes way,
@@ -37,10 +41,11 @@ func checkHomes(v fsm.View, next *tree.Spec) error {
 	}
 	before, after := make(map[string]*tree.ChildSpec), make(map[string]*tree.ChildSpec)
 	var changed []string
+	leaving := findChildrenLeavingUntrustedNodes(v, next)
 	visitWorkers(next.Name, t.Spec().Children, func(path string, c *tree.ChildSpec) { before[path] = c })
 	visitWorkers(next.Name, next.Children, func(path string, c *tree.ChildSpec) {
 		after[path] = c
-		if old := before[path]; old != nil && c.Job == nil && !c.EachNode && !reflect.DeepEqual(old.Placement, c.Placement) {
+		if old := before[path]; old != nil && c.Job == nil && !c.EachNode && (leaving[path] || !reflect.DeepEqual(old.Placement, c.Placement)) {
 			changed = append(changed, path)
 		}
 	})
@@ -67,6 +72,7 @@ func checkHomes(v fsm.View, next *tree.Spec) error {
 			if v.TieToVolumes(&r) != "" {
 				continue
 			}
+			r.Private = next.HasLevel9Rules && after[child].Program.HasPrivateData()
 			if !mustStay(v, r, after[child]) {
 				movable[child] = append(movable[child], r)
 			} else if why := whyHomeRefuses(v, home, r, after[child]); why != "" {
@@ -100,7 +106,7 @@ func whyNoNodeFits(v fsm.View, nodes map[string]*occupiedNode, workers []tree.Re
 	counts := make(map[string]int) // by node
 	in.CountInstances = func(string) (map[string]int, bool) { return counts, true }
 	for _, worker := range workers {
-		r := tree.Request{Ref: worker.Ref, Kin: worker.Kin, Placement: next.Placement} // only placement keys count
+		r := tree.Request{Ref: worker.Ref, Kin: worker.Kin, Placement: next.Placement, Private: worker.Private} // only placement keys count
 		result := placement.Place(r, in)
 		if result.Node == "" {
 			return fmt.Sprintf("%s would be stopped and could not start again: %s. Change the file, or first add a node that fits", r.Path, result.Why)

@@ -109,8 +109,11 @@ func standbyCommands(v fsm.View, now time.Duration, volume fsm.Volume, periodic 
 // standbyOfOtherVolume returns a node that protects a volume that moves with this one, or "". A new volume joins that node.
 func standbyOfOtherVolume(v fsm.View, now time.Duration, volume fsm.Volume) string {
 	for _, other := range v.VolumesMovingWith(volume.Name) {
-		if other.Mirror.IsProtected() && v.CanMirror(other.Mirror.Standby) && !hasRefused(volume.Mirror, other.Mirror.Standby, now) {
-			return other.Mirror.Standby
+		if !other.Mirror.IsProtected() {
+			continue
+		}
+		if standby := other.Mirror.Standby; v.CanMirror(standby) && !hasRefused(volume.Mirror, standby, now) && mayHoldVolume(v, other.Name, standby) {
+			return standby
 		}
 	}
 	return ""
@@ -129,7 +132,8 @@ func isStandbyExpected(v fsm.View, m *record.Mirror, now time.Duration) bool {
 }
 
 // RequiredStandby returns the node that must be the standby of a volume, or "" if any node will do. That is the target of
-// its move, or else the first standby of the volumes that move with it that has refused none of them.
+// its move, or else the first standby of the volumes that move with it that has refused none of them. A standby that is
+// untrusted is replaced as soon as another node fits.
 func RequiredStandby(v fsm.View, volume fsm.Volume) string {
 	if t, found := v.TransferOf(volume.Name); found && t.Kind == fsm.TransferMove && t.Phase != fsm.TransferChoosing {
 		return t.To
@@ -140,11 +144,15 @@ func RequiredStandby(v fsm.View, volume fsm.Volume) string {
 	for _, other := range all {
 		switch standby := other.Mirror.Standby; {
 		case slices.ContainsFunc(all, func(one fsm.Volume) bool { return hasRefused(one.Mirror, standby, v.Clock()) }):
+		case !mayHoldVolume(v, other.Name, standby):
 		case other.Name == volume.Name:
 			return ""
 		default:
 			return standby
 		}
+	}
+	if volume.Mirror.HasImage() && !mayHoldVolume(v, volume.Name, volume.Mirror.Standby) {
+		return ChooseStandby(v, v.Clock(), volume).Node
 	}
 	return ""
 }

@@ -36,8 +36,8 @@ func listStayingChildren(v fsm.View, path string) (staying []core.Inspected) {
 	return staying
 }
 
-// CheckMove refuses a move after which a child would run where it did before. to is empty if the operator has named no node.
-// An unknown path or node is left to the move itself.
+// CheckMove refuses a move after which a child would run where it did before, or on a node that may not have its data. to is
+// empty if the operator has named no node. An unknown path or node is left to the move itself.
 func CheckMove(v fsm.View, path, to string) error {
 	for _, c := range listStayingChildren(v, path) {
 		p := pinCheck{v: v, path: c.Path(), next: c.Spec()}
@@ -53,7 +53,7 @@ func CheckMove(v fsm.View, path, to string) error {
 			return fmt.Errorf("%w: %s, and a job runs only on its nodes; first apply the tree with %s in nodes", tree.ErrRefused, why, to)
 		}
 	}
-	return nil
+	return checkMoveToUntrustedNode(v, path, to)
 }
 
 // DescribeFilesLeftByMove warns that a move of path to a node leaves files behind. It returns "" if the move affects no child

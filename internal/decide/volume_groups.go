@@ -27,7 +27,7 @@ func withGroup(v fsm.View, r tree.Request) tree.Request {
 			other.Placement.CPU, other.Placement.Memory = 0, 0
 		}
 		if len(r.Placement.Nodes) == 0 {
-			r.Placement.Nodes = other.Placement.Nodes
+			r.Placement.Nodes = keepAllowedNodes(v, &r, other.Placement.Nodes) // each child must ask for an untrusted node itself
 		}
 		if other.Kin == "" || other.Kin != lastChild { // the instances of a child avoid the same nodes
 			r.Avoid, lastChild = slices.Concat(r.Avoid, homesToAvoid(v, other)), other.Kin

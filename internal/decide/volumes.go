@@ -104,6 +104,9 @@ func whyTransferEnds(v fsm.View, t fsm.Transfer) (why string, ends bool) {
 	if target := v.Roster().Node(t.To); !target.Eligible() {
 		return target.Name + " no longer takes children", true
 	}
+	if !mayHoldVolume(v, t.Volumes[0], t.To) {
+		return v.Roster().Node(t.To).Name + " is an untrusted worker node", true
+	}
 	if t.Phase == fsm.TransferFinal {
 		return "", false
 	}
@@ -304,10 +307,11 @@ func chooseTargetsAmong(v fsm.View, in placement.Input, moves []fsm.Transfer) []
 	return placement.PlaceAll(reqs, in)[first:]
 }
 
-// requestOnTarget returns what the users of a move's volumes need of the target. Unused volumes fit on any node that
-// runs processes.
+// requestOnTarget returns what the users of a move's volumes need of the target. Unused volumes fit on any trusted node
+// that runs processes.
 func requestOnTarget(v fsm.View, t fsm.Transfer) tree.Request {
-	r := tree.Request{Path: t.Volumes[0]}
+	owner := v.Tree(tree.TreeName(t.Volumes[0]))
+	r := tree.Request{Path: t.Volumes[0], Private: owner == nil || owner.Spec().HasLevel9Rules}
 	users, g := v.VolumeUsers(t.Volumes...), v.VolumeGroup(t.Volumes[0])
 	if g != nil {
 		users = g.Users

@@ -39,7 +39,7 @@ func (c *treeCache) addPrefetchers(programs []program, in placement.Input) {
 		reqs := make([]tree.Request, len(programs))
 		for i, p := range programs {
 			// Placement considers files only for a child that has run before, so Last must not be empty.
-			reqs[i] = tree.Request{Path: p.path, Placement: p.spec.Placement, Files: p.files(), Last: "elsewhere"}
+			reqs[i] = tree.Request{Path: p.path, Placement: p.spec.Placement, Files: p.files(), Last: "elsewhere", Private: p.isPrivate}
 			reqs[i].Avoid = slices.AppendSeq(slices.Clone(c.prefetchers[p.path]), maps.Keys(c.hosts[p.path]))
 		}
 		for i, result := range placement.Choose(reqs, in) {
@@ -56,7 +56,7 @@ func placementNodes(v fsm.View) []placement.Node {
 	for _, n := range v.Roster().All() {
 		nodes = append(nodes, placement.Node{
 			ID: n.ID, Name: n.Name, Labels: n.Labels, CPU: n.CPU, Memory: n.Memory, Eligible: n.Eligible(),
-			Used: placement.Used(v.Used(n.ID)),
+			Used: placement.Used(v.Used(n.ID)), Untrusted: n.IsUntrusted(),
 		})
 	}
 	return nodes

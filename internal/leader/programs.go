@@ -20,6 +20,8 @@ const (
 type program struct {
 	path string
 	spec *tree.ChildSpec
+	// isPrivate is like tree.Request.Private.
+	isPrivate bool
 }
 
 // programsOf returns the workers of a spec that have files or an image. spec may be nil.
@@ -27,7 +29,11 @@ func programsOf(spec *tree.Spec) []program {
 	if spec == nil {
 		return nil
 	}
-	return appendPrograms(nil, spec.Name, spec.Children)
+	all := appendPrograms(nil, spec.Name, spec.Children)
+	for i := range all {
+		all[i].isPrivate = spec.HasLevel9Rules && all[i].spec.Program.HasPrivateData()
+	}
+	return all
 }
 
 func appendPrograms(all []program, parent string, children []tree.ChildSpec) []program {
@@ -69,12 +75,7 @@ func (p program) isEligible(n *fsm.Node) bool {
 	if !n.Eligible() || n.Labels[tree.EmbeddedLabel] != "" {
 		return false
 	}
-	for key, want := range p.spec.Placement.Needs {
-		if have, found := n.Labels[key]; !found || have != want {
-			return false
-		}
-	}
-	return true
+	return p.spec.Placement.NeedsAreMet(n.Labels) && (!p.isPrivate || n.MayHoldPrivateData(&p.spec.Placement))
 }
 
 // eligibleNodes returns the ids of the first limit nodes that are eligible for the worker.

@@ -81,7 +81,8 @@ func (s *stageTable) add(specs []*tree.Spec, now time.Time) (staged []*stagedSpe
 func (s *stagedSpec) needsSameAs(other *stagedSpec) bool {
 	return s.tree == other.tree && slices.EqualFunc(s.programs, other.programs, func(a, b program) bool {
 		return a.path == b.path && slices.Equal(a.files(), b.files()) && maps.Equal(a.spec.Placement.Needs, b.spec.Placement.Needs) &&
-			a.spec.EachNode == b.spec.EachNode && a.failsOver() == b.failsOver()
+			a.spec.EachNode == b.spec.EachNode && a.failsOver() == b.failsOver() &&
+			a.isPrivate == b.isPrivate && slices.Equal(a.spec.Placement.Nodes, b.spec.Placement.Nodes)
 	})
 }
 

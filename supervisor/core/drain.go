@@ -113,7 +113,7 @@ func (t *Tree) Evictable(host string) (reqs []tree.Request, busy bool) {
 	for _, n := range t.hosts.workersOnHost(host) {
 		busy = busy || n.home == "" && (n.effectivePause() == nil || n.life.Phase == tree.PhaseStopping)
 		if t.nodes.byPath[n.path] == n && n.mayBeEvicted() {
-			reqs = append(reqs, n.placementRequest())
+			reqs = append(reqs, t.placementRequest(n))
 		}
 	}
 	return reqs, busy
@@ -124,17 +124,17 @@ func (t *Tree) Evictable(host string) (reqs []tree.Request, busy bool) {
 func (t *Tree) Departing(hosts ...string) (reqs []tree.Request) {
 	for _, n := range t.plans.plannedWorkers() {
 		if n.waitsToMove() {
-			r := n.placementRequest()
+			r := t.placementRequest(n)
 			r.Only, r.Avoid = n.plannedMove().To, []string{n.life.Node}
 			reqs = append(reqs, r)
 		} else if n.plannedMove() != nil && n.isStoppingToMove() {
-			reqs = append(reqs, n.placementRequest())
+			reqs = append(reqs, t.placementRequest(n))
 		}
 	}
 	for _, host := range hosts {
 		for _, n := range t.hosts.workersOnHost(host) {
 			if n.home == "" && n.plannedMove() == nil && n.isStoppingToMove() {
-				reqs = append(reqs, n.placementRequest())
+				reqs = append(reqs, t.placementRequest(n))
 			}
 		}
 	}

@@ -231,7 +231,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 	n.nextSpec = nil
 	leaving := n.parent == nil // it had been removed from the spec, and is back
 	moves := n.home != home    // a different node has the instance's name now
-	fits := !moves && samePlacement(n.spec, c)
+	fits := !moves && e.keepsNodeInUpdate(n, c)
 	over := n.life.phaseAfterStop()
 	revive := c.RestartType == tree.Permanent && (over == tree.PhaseFinished || over == tree.PhaseFailed) &&
 		!sameRestartRules(e.withoutRetryMax(n.spec), e.withoutRetryMax(c)) // without such a change, the rule or exit request that ended it still applies

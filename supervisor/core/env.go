@@ -9,12 +9,13 @@ import (
 // stepEnv is what the caller of Step provides: the time, the level, and its callbacks. The methods of the parts use its fields as
 // their own.
 type stepEnv struct {
-	wall      tree.WallTime         // see SetWall
-	fenceTime uint64                // see SetFenceTime
-	pace      tree.Pace             // see SetPace
-	isLost    func(use string) bool // see SetLostCheck
-	unheard   map[string]bool       // see SetUnheard
-	level     int                   // see SetLevel
+	wall      tree.WallTime                             // see SetWall
+	fenceTime uint64                                    // see SetFenceTime
+	pace      tree.Pace                                 // see SetPace
+	isLost    func(use string) bool                     // see SetLostCheck
+	unheard   map[string]bool                           // see SetUnheard
+	mayHold   func(node string, p *tree.Placement) bool // see SetTrustCheck
+	level     int                                       // see SetLevel
 	// host is set for the tree of an in-process supervisor, and names its only node. Lives start there
 	// at once, and need no Assign.
 	host string

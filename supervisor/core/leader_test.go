@@ -110,7 +110,7 @@ func TestExtraInstanceIsNotPlaced(t *testing.T) {
 
 func TestStartingWorkerCanBeUnfit(t *testing.T) {
 	p := newPlayer(t, "shop\n  db needs=ssd", "start", "place shop/db n1")
-	p.expect("1", len(p.tree.Unfit(map[string]map[string]string{"n1": {}})))
+	p.expect("1", len(p.tree.Unfit(map[string]tree.Member{"n1": {}})))
 }
 
 // halveDelays makes the tree halve each delay before a restart. Its restored twin does not, so step the tree directly

@@ -148,6 +148,9 @@ func (ls *lives) startNextLife(n *node, r startOptions) {
 		ls.retries.setRetry(n, nil)
 	}
 	ls.setSkipped(n, false)
+	if n.job != nil && ls.isOnForbiddenNode(n, n.spec) { // its program may have changed during the run
+		r.stay = false
+	}
 	l := n.life
 	leaving := l.Phase == tree.PhaseStopping && !l.Stay
 	if (leaving || l.Phase == tree.PhasePending && l.Node == "") && r.only == "" && r.avoid == nil {

@@ -251,7 +251,7 @@ func (up *updates) applyPostponedSpec(n *node) (changed, fits bool) {
 	if !up.hasPostponedSpec(n) {
 		return false, true
 	}
-	fits = samePlacement(n.spec, n.nextSpec)
+	fits = up.keepsNodeInUpdate(n, n.nextSpec)
 	n.takeNextSpec()
 	up.changes.markChanged(n)
 	return true, fits

@@ -47,7 +47,7 @@ func (es *events) onNoNodeCanStart(in tree.Nowhere) error {
 // if there is no such worker.
 func (t *Tree) Asks(path string) (tree.Request, bool) {
 	if n := t.nodes.nodeWithLife(path); n != nil && n.isWorker() {
-		return n.placementRequest(), true
+		return t.placementRequest(n), true
 	}
 	return tree.Request{}, false
 }

@@ -267,7 +267,7 @@ func (ur *updater) updateChild(w *rolloutGroup, index int) {
 	} else {
 		w.waiting = slices.Delete(w.waiting, index, index+1)
 	}
-	stay := samePlacement(n.spec, n.nextSpec)
+	stay := ur.keepsNodeInUpdate(n, n.nextSpec)
 	n.takeNextSpec()
 	ur.changes.markChanged(n)
 	if n.life.isStoppedByOperator() || n.staysFinished() {

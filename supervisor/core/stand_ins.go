@@ -49,7 +49,7 @@ func (t *Tree) WantedStandIns(host string) (reqs []tree.Request) {
 	wanted := make(map[*node]bool)
 	for _, n := range t.hosts.workersOnHost(host) {
 		if !wanted[n.parent] && t.turns.wantsStandIn(n) {
-			wanted[n.parent], reqs = true, append(reqs, n.placementRequest())
+			wanted[n.parent], reqs = true, append(reqs, t.placementRequest(n))
 		}
 	}
 	return reqs

@@ -84,19 +84,19 @@ func (t *Tree) Orders(host string) []tree.Order {
 }
 
 // pendingRequest returns n's placement request, or false if n does not wait for a node.
-func (n *node) pendingRequest() (tree.Request, bool) {
+func (t *Tree) pendingRequest(n *node) (tree.Request, bool) {
 	if !n.isWorker() || n.life.Phase != tree.PhasePending {
 		return tree.Request{}, false
 	}
-	return n.placementRequest(), true
+	return t.placementRequest(n), true
 }
 
 // placementRequest returns what n asks for when it needs a node.
-func (n *node) placementRequest() tree.Request {
+func (t *Tree) placementRequest(n *node) tree.Request {
 	l := &n.life
 	r := tree.Request{
 		Path: n.path, Epoch: l.Epoch, Placement: n.spec.Placement, Func: funcName(n.spec.Program), Starts: n.spec.Program.Prerequisites(),
-		Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home,
+		Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home, Private: t.isPrivate(n.spec),
 	}
 	r.Listens, r.Uses = n.spec.Program.Listens(), n.spec.Program.Used()
 	r.Stays, r.FollowsPin = n.spec.Stays, n.job != nil && !n.hasVolumes()
@@ -123,7 +123,7 @@ func (t *Tree) Displaced(host string) []tree.Request {
 	var reqs []tree.Request
 	for _, n := range t.hosts.workersOnHost(host) {
 		if n.home == "" && n.job == nil && n.effectivePause() == nil {
-			r := n.placementRequest()
+			r := t.placementRequest(n)
 			r.Only = ""
 			reqs = append(reqs, r)
 		}
@@ -134,7 +134,7 @@ func (t *Tree) Displaced(host string) []tree.Request {
 // Request returns the placement that a child waits for; false if it waits for none.
 func (t *Tree) Request(path string) (tree.Request, bool) {
 	if n := t.nodes.byPath[path]; n != nil {
-		return n.pendingRequest()
+		return t.pendingRequest(n)
 	}
 	return tree.Request{}, false
 }
@@ -143,14 +143,14 @@ func (t *Tree) Request(path string) (tree.Request, bool) {
 func (t *Tree) Unplaced() []tree.Request {
 	var reqs []tree.Request
 	t.nodes.root.walk(func(n *node) {
-		if r, ok := n.pendingRequest(); ok {
+		if r, ok := t.pendingRequest(n); ok {
 			reqs = append(reqs, r)
 		}
 	})
 	return reqs
 }
 
-// Unfit is a child whose node no longer has all the labels that the child needs.
+// Unfit is a child whose node no longer has all the labels that the child needs, or may not have its secrets.
 type Unfit struct {
 	Node string
 	// Request is the child's request for another node. Paused, if set, is the pause that keeps the child
@@ -159,15 +159,19 @@ type Unfit struct {
 	Paused *tree.PauseStatus
 }
 
-// Unfit returns the children whose node lacks a label that they need, in start order. labels has the
-// labels of each node.
-func (t *Tree) Unfit(labels map[string]map[string]string) (all []Unfit) {
+// Unfit returns the children that do not fit their node, in start order. nodes has each node by its id. A child that
+// volumes or move_after: never keep on an untrusted node is not listed, because only an operator moves it.
+func (t *Tree) Unfit(nodes map[string]tree.Member) (all []Unfit) {
 	t.nodes.root.walk(func(n *node) {
-		if !n.isEvictable() || len(n.spec.Placement.Needs) == 0 {
+		if !n.isEvictable() {
 			return
 		}
-		if has, known := labels[n.life.Node]; known && !n.spec.Placement.NeedsAreMet(has) {
-			u := Unfit{Node: n.life.Node, Request: n.placementRequest(), Paused: n.effectivePause()}
+		p, needsTrust := &n.spec.Placement, t.isPrivate(n.spec) && !n.hasVolumes() && !n.spec.Stays
+		if len(p.Needs) == 0 && !needsTrust {
+			return
+		}
+		if m, known := nodes[n.life.Node]; known && (!p.NeedsAreMet(m.Labels) || needsTrust && !m.MayHoldPrivateData(p)) {
+			u := Unfit{Node: n.life.Node, Request: t.placementRequest(n), Paused: n.effectivePause()}
 			u.Only, u.Last = "", n.life.Node
 			all = append(all, u)
 		}

@@ -48,7 +48,7 @@ func TestOrderHasTheBackoffOnlyUntilTheWorkerRuns(t *testing.T) {
 func TestOnlyAJobWithoutVolumesFollowsItsPin(t *testing.T) {
 	for keys, want := range map[string]string{"": "false", "schedule=manual": "true", "schedule=manual volume": "false"} {
 		p := newPlayerAt(t, 8, "t\n  a "+keys)
-		p.expect(want, p.inspect("t/a").n.placementRequest().FollowsPin)
+		p.expect(want, p.tree.placementRequest(p.inspect("t/a").n).FollowsPin)
 	}
 }
 

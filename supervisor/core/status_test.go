@@ -64,7 +64,7 @@ func TestUnfit(t *testing.T) {
 	p := newPlayer(t, "shop\n  ssd needs=ssd\n  hdd needs=hdd\n  plain\n  job schedule=manual needs=ssd", "start", "run-job shop/job", "settle")
 	p.expect("[]", p.tree.Unfit(nil))
 	var got []string
-	for _, u := range p.tree.Unfit(map[string]map[string]string{"n1": {"label": "hdd"}}) {
+	for _, u := range p.tree.Unfit(map[string]tree.Member{"n1": {Labels: map[string]string{"label": "hdd"}}}) {
 		got = append(got, fmt.Sprintf("%s node=%s last=%s", u.Path, u.Node, u.Last))
 	}
 	p.expect("[shop/ssd node=n1 last=n1]", got)

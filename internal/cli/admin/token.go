@@ -17,14 +17,15 @@ import (
 func TokenCommand() *cli.Command {
 	return &cli.Command{
 		Name: "token", Usage: "print the token that other nodes need to join",
-		Description: "   With --worker, the command creates a new token for worker nodes. A worker node runs children and\n" +
-			"   receives their secrets. It does not vote, and has no copy of the state, no cluster keys and no rights in\n" +
-			"   the API.",
+		Description: "   With --worker, the command creates a new token for worker nodes. A worker node runs children. It does not\n" +
+			"   vote, and has no copy of the state, no cluster keys and no rights in the API. Unless it is trusted, it gets\n" +
+			"   secrets, volumes and backups only for a child that asks for it with needs or nodes.",
 		Flags: []cli.Flag{
 			flags.JSON(),
 			&cli.BoolFlag{Name: "rotate", Usage: "first replace the token and all other keys of the cluster", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "worker", Usage: "create a token for worker nodes", DisableDefaultText: true},
 			&cli.StringSliceFlag{Name: "label", Usage: "with --worker: give the nodes that join the label `KEY=VALUE`; may be repeated"},
+			&cli.BoolFlag{Name: "trusted", Usage: "with --worker: let the nodes that join get the secrets and volumes of any child", DisableDefaultText: true},
 			&cli.StringFlag{Name: "for", Usage: "with --worker: let the token expire after this `DURATION`, such as 1h (default: valid until the next rotate or lock)"},
 			&cli.BoolFlag{Name: "once", Usage: "with --worker: let only one node join with the token", DisableDefaultText: true},
 		},
@@ -34,8 +35,8 @@ func TokenCommand() *cli.Command {
 				return exit.Usagef("cannot use --worker and --rotate together; to revoke all tokens, run `selfware-node rotate`")
 			case worker:
 				return connect.WithClient(printWorkerToken)(c)
-			case c.IsSet("label") || c.IsSet("for") || c.IsSet("once"):
-				return exit.Usagef("cannot use --label, --for or --once without --worker")
+			case c.IsSet("label") || c.IsSet("trusted") || c.IsSet("for") || c.IsSet("once"):
+				return exit.Usagef("cannot use --label, --trusted, --for or --once without --worker")
 			}
 			return printJoinToken(c)
 		},
@@ -43,7 +44,7 @@ func TokenCommand() *cli.Command {
 }
 
 func printWorkerToken(c *cli.Context, cl *client.Client) (err error) {
-	terms := apitype.WorkerTerms{Once: c.Bool("once")}
+	terms := apitype.WorkerTerms{Once: c.Bool("once"), Trusted: c.Bool("trusted")}
 	if terms.Labels, err = flags.ParseLabels(c); err != nil {
 		return err
 	}

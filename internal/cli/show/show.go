@@ -94,6 +94,9 @@ func (s Style) describeNode(n apitype.NodeStatus) string {
 	if n.Upgrade != "" {
 		why = textutil.JoinClauses(n.Upgrade, why)
 	}
+	if n.Untrusted && n.Status != "left" {
+		why = textutil.JoinClauses(why, "not trusted")
+	}
 	if n.Paused == nil {
 		return why
 	}

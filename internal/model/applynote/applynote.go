@@ -17,6 +17,7 @@ const (
 	Change        Code = "change"         // why a change has its effect
 	Scale         Code = "scale"          // a size that an operator has set
 	Labels        Code = "labels"         // a child must leave a node that lacks its labels
+	Trust         Code = "trust"          // secrets, volumes or backups are kept off untrusted worker nodes
 	After         Code = "after"          // the tree will wait for another tree
 	Ports         Code = "ports"          // a port is missing, moves, closes, or has an unsuitable number
 	URLOpened     Code = "url_opened"     // a URL loses allow or basic_auth

@@ -118,6 +118,7 @@ func TestEveryChangeNamesItsCaller(t *testing.T) {
 	var routes map[string]string
 	for name, change := range map[string]func(*auditWorld){
 		"children": changeChildren, "trees": changeTrees, "cluster": changeCluster, "backups": changeBackups, "mirrors": changeMirrors,
+		"trust": changeTrust,
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := newAuditWorld(t)

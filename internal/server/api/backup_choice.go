@@ -155,12 +155,12 @@ func (b namedBackup) chooseNode(v fsm.View, restore apitype.RestorePreview) (str
 		return "", badRequest("only a copy on a node can be used up, and only for its own volumes")
 	}
 	if restore.UsesUp {
-		return holder, nil
+		return holder, decide.CheckNewHome(v, restore.Volumes[0], holder)
 	}
 	node, why := decide.NodeForRestore(v, restore.Volumes, holder)
 	if node == "" {
 		const format = "%w: no node could run the children of %s: %s; add a node that fits, or change the tree file"
 		return "", fmt.Errorf(format, tree.ErrRefused, restore.Volumes[0], why)
 	}
-	return node, nil
+	return node, decide.CheckNewHome(v, restore.Volumes[0], node)
 }

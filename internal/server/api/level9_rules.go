@@ -23,6 +23,7 @@ func level9RuleNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 		return nil
 	}
 	return slices.Concat(
+		applynote.WithCode(applynote.Trust, untrustedNodeNotes(v, next)...),
 		applynote.WithCode(applynote.Ports, closedToContainersNotes(next)...),
 		applynote.WithCode(applynote.Change, waveNotes(next)...),
 	)

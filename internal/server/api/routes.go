@@ -107,6 +107,7 @@ func (s *Server) addAllRoutes() {
 	s.addKeyRoutes()
 	s.addLockRoutes()
 	s.addWorkerNodeRoutes()
+	s.addTrustRoutes()
 	s.addSecretRoutes()
 	s.addVolumeRoutes()
 	s.addLocalNodeRoutes()

@@ -165,7 +165,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 		ID: n.ID, Name: n.Name, Address: n.Address, Status: string(n.State), Voter: p.peers[n.ID].Voter,
 		Leader: n.ID == p.leader, Children: p.v.Used(n.ID).Children, Labels: n.Labels, Reason: textutil.PastNodeLoss(n.Reason),
 		Version: n.Version, API: n.API, Paused: p.nodePause(n), Upgrade: whyNodeBlocksUpgrade(p.upgrade, n.Name),
-		Replica: p.differed[n.ID], Copy: p.peers[n.ID].copyStatus(), Worker: n.Worker,
+		Replica: p.differed[n.ID], Copy: p.peers[n.ID].copyStatus(), Worker: n.Worker, Untrusted: n.IsUntrusted(),
 	}
 	p.addListenFailures(&st)
 	if n.Unfenced() {

@@ -44,11 +44,11 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 	notes := make([][]applynote.Note, len(trees))
 	for i := range trees {
 		s.adoptRules(&trees[i])
-		if err := s.checkPlacement(decide.CheckPlacement, &trees[i]); err != nil {
-			return nil, err
-		}
 		encrypted, err := s.encryptValuesToApply(ctx, &trees[i])
 		if err != nil {
+			return nil, err
+		}
+		if err := s.checkPlacement(decide.CheckPlacement, &trees[i]); err != nil {
 			return nil, err
 		}
 		if err := s.keepEnvFormats(ctx, &trees[i]); err != nil {

@@ -86,18 +86,20 @@ func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[api
 }
 
 func (s *Server) chooseImportNode(ctx context.Context, in *importInput) (node string, err error) {
-	if in.Node != "" {
-		return in.Node, nil
-	}
 	if err := s.cluster.Verify(ctx); err != nil {
 		return "", err
 	}
-	var why string
-	s.cluster.Machine().View(func(v fsm.View) { node, why = decide.NodeForImport(v, in.Name) })
+	node, why := in.Node, ""
+	s.cluster.Machine().View(func(v fsm.View) {
+		if node == "" {
+			node, why = decide.NodeForImport(v, in.Name)
+		}
+		err = decide.CheckNewHome(v, in.Name, node)
+	})
 	if node == "" {
 		return "", fmt.Errorf("%w: cannot choose a node for %s: %s; name one with --node", tree.ErrRefused, in.Name, why)
 	}
-	return node, nil
+	return node, err
 }
 
 type leaveInput struct {

@@ -58,7 +58,7 @@ func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*
 	}
 	var token access.WorkerToken
 	rand.Read(token.Secret[:])
-	kept := &fsm.WorkerToken{Hash: access.Hash(string(token.Secret[:])), Labels: in.Body.Labels, Until: until, Once: in.Body.Once}
+	kept := &fsm.WorkerToken{Hash: access.Hash(string(token.Secret[:])), Labels: in.Body.Labels, Until: until, Once: in.Body.Once, Trusted: in.Body.Trusted}
 	if err := s.checkFirstKeys(); err != nil {
 		return nil, err
 	}

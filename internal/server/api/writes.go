@@ -143,11 +143,11 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 		return nil, err
 	}
 	s.adoptRules(&tree)
-	if err := s.checkPlacement(decide.CheckPlacement, &tree); err != nil {
-		return nil, err
-	}
 	encrypted, err := s.encryptValuesToApply(ctx, &tree)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.checkPlacement(decide.CheckPlacement, &tree); err != nil {
 		return nil, err
 	}
 	if err := s.keepEnvFormats(ctx, &tree); err != nil {

@@ -158,6 +158,8 @@ func describePause(by, why string) string {
 func (p *page) nodeFacts(n *fsm.Node) []fact {
 	role := ""
 	switch voters := p.moment.Reports.Voters; {
+	case n.IsUntrusted():
+		role = "untrusted worker node"
 	case n.Worker:
 		role = "worker node"
 	case slices.Contains(voters, n.ID):

@@ -57,6 +57,7 @@ func (s *sim) enrollWorkerNodes() {
 	})
 	token, leader := access.Hash("token"), s.leader().p.node
 	change := &fsm.AccessChange{WorkerToken: &fsm.WorkerToken{Hash: token}}
+	leader.Machine().View(func(v fsm.View) { change.WorkerToken.Trusted = v.Level() >= fsm.TypeTrust.NeedsLevel().Level })
 	if _, err := leader.Submit(s.t.Context(), fsm.Command{Type: fsm.TypeAccess, Access: change}); err != nil {
 		s.t.Fatalf("cannot create a token for worker nodes: %v", err)
 	}

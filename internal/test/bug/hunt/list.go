@@ -260,6 +260,8 @@ var bugs = []bug{
 	{name: "brake-ignores-returns", promise: "P16", what: "the brake ends while nodes are still coming back", pkg: "internal/test/simtest", test: "TestBrakeOutlastsSlowReturn", says: "P16: ", budget: time.Minute},
 	{name: "brake-hides-losses", promise: "P5", what: "nodes that die together are never lost", pkg: "internal/test/simtest", test: "TestBrakeHandlesRealLosses", says: "has no new process"},
 
+	{name: "update-brings-secret-along", promise: "P39", what: "an update that adds a secret keeps a child on its untrusted node", pkg: "internal/decide", test: "TestUntrustedNodeUnderRandomSteps", says: "P39: "},
+
 	{name: "queued-child-not-listed", promise: "P5", what: "no problem lists a child that waits for a sibling", pkg: "internal/test/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/test/simtest", test: "TestWindowSurvivesLeaderChange"},
 }
