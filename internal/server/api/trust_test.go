@@ -51,7 +51,7 @@ func TestPlanAndStatusShowWhatAnUntrustedNodeHas(t *testing.T) {
 	must(c.Apply(t.Context(), "shop", file, ""))(t)
 	expectUntrusted := func(want bool) {
 		t.Helper()
-		overview := read(t, w.nodes[0].getAsRoot(t, "GET", "/v1/problems", ""))
+		overview := read(t, w.nodes[0].getAsRoot(t, "GET", "/v1/problems?fresh=true", ""))
 		isListed := strings.Contains(overview, "the untrusted worker node edge has the secrets of shop/api")
 		isMarked := slices.ContainsFunc(must(c.Status(t.Context()))(t).Nodes, func(n apitype.NodeStatus) bool { return n.Untrusted })
 		if isListed != want || isMarked != want {
