@@ -219,6 +219,7 @@ var bugs = []bug{
 	{name: "revision-never-accepted", promise: "P36", what: "a rollback takes back every addition since a child that is not ready", pkg: "internal/cli/simulate", test: "TestRollbacks", says: "only itself", budget: time.Minute},
 	{name: "stopping-name-not-added", promise: "P37", what: "a name that is added again while it stops is lost", pkg: "internal/cli/simulate", test: "TestNames", says: "exactly the names", budget: time.Minute},
 	{name: "new-name-needs-a-turn", promise: "P37", what: "no trial proves a revision for a named pool", pkg: "internal/cli/simulate", test: "TestNames", says: "names keep arriving", budget: time.Minute},
+	{name: "store-on-trial-goes-back", promise: "P39", what: "a rollback gives old code to a worker that is still on trial", pkg: "internal/cli/simulate", test: "TestRollbacksOfConvertedData", says: "no worker gets code older", budget: time.Minute},
 	{name: "wave-gets-untried-revision", promise: "P37", what: "an apply during a wave restarts the whole wave with its revision", pkg: "internal/cli/simulate", test: "TestNames", says: "a bad revision reaches", budget: time.Minute},
 	{name: "added-instance-gets-change", promise: "P24", what: "an instance that is added during an update gets the untried revision", pkg: "internal/cli/simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "update-before-migration", promise: "P24", what: "the previous migration counts as the migration of a new revision", pkg: "supervisor/core", test: "TestScripts", says: "FAIL: TestScripts/level4_start"},
