@@ -4,7 +4,9 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/supervisor/core"
 )
 
@@ -24,5 +26,15 @@ func TestWhichRevisionsMayGiveWay(t *testing.T) {
 	want := []oldRevision{{1, []plan.Folder{}}, {2, []plan.Folder{folder("b")}}, {3, []plan.Folder{folder("a")}}, {8, []plan.Folder{folder("1")}}}
 	if got := r.listOldRevisions("shop", versions, r.next.folders); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestKeptCodeStaysAfterItsRevisionIsDropped(t *testing.T) {
+	f := newFixture(t, 3)
+	statetest.RollBackBesideStore(f.M, func(c fsm.Command) { f.Apply(c) }, "n1", statetest.StoreAndSite("a"), statetest.StoreAndSite("b"))
+	f.Apply(fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Path: "shop"}, Drop: []int{2}})
+	f.applyTree(statetest.StoreAndSite("c")) // no worker has b now, but db returns to it if the update fails
+	if files := f.situation().trees["shop"]; !files.retained[folder("b")] || !files.inUse[folder("b")] {
+		t.Errorf("the voters keep %v, and %v cannot be pruned", files.retained, files.inUse)
 	}
 }

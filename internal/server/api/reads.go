@@ -189,6 +189,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	}
 	var lostPorts map[string][]string
 	s.cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
+	changes = s.addChangesOfKeptCode(changes, next)
 	return apitype.Plan{
 		Tree: next.Name, New: old == nil, Tag: tag, Changes: changes,
 		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts,
