@@ -173,6 +173,17 @@ func TestRevertAfterARollbackEndsTheMix(t *testing.T) {
 	p.expect("3 <nil>", target, err)
 }
 
+// The new store may be the reason why the site does not recover, and the rollback then never ends.
+func TestRevertIsPossibleWhileARollbackWaitsBesideKeptCode(t *testing.T) {
+	p := newShop(t, keptCodeLevel, "db volume; web")
+	p.playHistory(newStore + ", crash t/web, settle now, unready t/web, wait 2m")
+	p.expectCode("reverting db=2@2 web=v1")
+	target, err := p.tree.RevertTarget()
+	p.expect("1 <nil>", target, err)
+	p.playHistory("revert-to 1, " + passes)
+	p.expect("[v1]", p.tree.Program("t/db").Argv)
+}
+
 func TestDowngrades(t *testing.T) {
 	const v2, finished = "apply p named=9:100 volume run=2, ", passes + ", " + passes + ", " + passes
 	for name, c := range map[string]struct{ steps, next, want string }{

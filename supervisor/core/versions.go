@@ -199,19 +199,19 @@ func (t *Tree) DropVersions(numbers []int) (dropped []int) {
 // RevertTarget returns the revision that a revert goes back to if the operator names none. It returns 0 if
 // a rollout is active, which a tree.Rollout input reverts instead. It returns an error if the previous
 // revision may be a bad one, or if there is none. If workers have kept newer code, the revert completes the last
-// rollback, and the result may be the current revision.
+// rollback, even one that is still active, and the result may be the current revision.
 func (t *Tree) RevertTarget() (int, error) {
 	name, current := text(t.nodes.spec.Name), numberText(t.revisions.currentNumber())
 	isRollback := t.revisions.isRollback()
 	switch {
 	case isRollback && t.updates.isRollingOutSpec() && t.updates.rollout.Phase == tree.RolloutUpdating:
 		return 0, refusalError("revert.rolling-back", name, numberText(t.revisions.origin.Restores))
-	case t.updates.rollout.isActive():
-		return 0, nil
 	case t.HasKeptCode() && t.revisions.findVersion(t.revisions.origin.Restores) != nil:
 		return t.revisions.origin.Restores, nil
 	case t.HasKeptCode():
 		return t.Version(), nil
+	case t.updates.rollout.isActive():
+		return 0, nil
 	case len(t.revisions.versions) == 0:
 		return 0, refusalError("revert.first", name)
 	}

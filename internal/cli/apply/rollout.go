@@ -37,7 +37,8 @@ func RolloutCommand() *cli.Command {
 				flags.Wait("wait until the update is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()),
 			subcommand(tree.RolloutRevert, "roll back the last update, or go back to an earlier revision with --to",
 				"   Without --to, this rolls back the last update, whether it is in progress, has halted or has finished.\n"+
-					"   If the current revision is already a rollback, or the update to the previous revision never finished,\n"+
+					"   If workers have kept newer code in an automatic rollback, it gives them the older code too.\n"+
+					"   Otherwise, if the current revision is already a rollback, or the update to the previous revision never finished,\n"+
 					"   look up a revision with `rollout history` and give its number to --to.",
 				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `NUMBER`", DefaultText: "the revision before the last update"},
 				flags.Wait("wait until the rollback is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()),

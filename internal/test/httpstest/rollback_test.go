@@ -71,7 +71,8 @@ func TestFailingDatabaseCausesNoRollback(t *testing.T) {
 func TestChildWithOwnVolumeIsNotRolledBack(t *testing.T) {
 	c := startCluster(t, 1)
 	tree := func(revision string) string {
-		return slowly(strings.Replace(c.shop(revision, 1, privateURL), "replicas: 1", "volumes: data", 1))
+		asCode := strings.NewReplacer("replicas: 1", "volumes: data", witnessWord+"]", witnessWord+", v"+revision+"]") // env is only a setting
+		return slowly(asCode.Replace(c.shop(revision, 1, privateURL)))
 	}
 	c.applyPrivateShop(tree("1"))
 	output, _ := c.tryApply(tree("broken"))
