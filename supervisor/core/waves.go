@@ -26,6 +26,18 @@ func (ni *nodeIndex) maxWave(n *node, policy tree.UpdatePolicy) int {
 	return max(1, len(n.parent.children)/wavesPerPool)
 }
 
+// nextWave returns how many instances of a pool may be on trial. limit is the result of maxWave.
+func nextWave(passed, limit int) int { return max(1, min(passed, limit)) }
+
+// countWaves returns how many waves the instances that are left in a pool need.
+func countWaves(left, passed, limit int) (waves int) {
+	for ; left > 0; waves++ {
+		size := nextWave(passed, limit)
+		left, passed = left-size, passed+size
+	}
+	return waves
+}
+
 // HasWaves reports whether an update can give several instances of the child of the worker at path a trial at once, although
 // their policy has the default Parallel.
 func (t *Tree) HasWaves(path string) bool {
@@ -72,7 +84,7 @@ func (p *schedule) fillWaves(w *rolloutGroup, conditions *conditionSearch) (foun
 	onTrial, order := w.countOnTrialByChild(), p.updates.currentUpdateOrder()
 	for _, n := range w.waiting {
 		pool := n.parent
-		width := min(p.updates.rollout.Passed[pool.path], p.nodes.maxWave(n, w.policy))
+		width := nextWave(p.updates.rollout.Passed[pool.path], p.nodes.maxWave(n, w.policy))
 		hasRoom := 0 < onTrial[pool] && onTrial[pool] < width
 		if hasRoom && p.updates.isProvenFor(n) && p.trials.fitnessOf(n) == fitnessHealthy && p.mayUpdateNamedNow(n, order, conditions) {
 			found = true

@@ -43,8 +43,8 @@ func TestSizesOfWaves(t *testing.T) {
 		size int
 		want string
 	}{
-		"default":                {wavesPolicy, 40, "[1 1 2 4 8 10 10 4]"},
-		"per child":              {wavesPolicy + ":per_child", 40, "[1 1 2 4 8 10 10 4]"},
+		"default":                {wavesPolicy, 20, "[1 1 2 4 5 5 2]"},
+		"per child":              {wavesPolicy + ":per_child", 12, "[1 1 2 3 3 2]"},
 		"small pool":             {wavesPolicy, 7, "[1 1 1 1 1 1 1]"},
 		"parallel: 1 is written": {wavesPolicy + ":written", 9, "[1 1 1 1 1 1 1 1 1]"},
 		"parallel: 2":            {"t level9 update=2:10s", 16, "[2 2 2 2 2 2 2 2]"},
@@ -108,11 +108,11 @@ func TestFailureStartsNoFurtherTrial(t *testing.T) {
 }
 
 func TestRollbackHasWaves(t *testing.T) {
-	p := newLargePool(t, largePool, 40)
+	p := newLargePool(t, largePool, 12)
 	p.edit(largePool + " run=2")
-	p.passWaves(7)
-	p.playHistory("settle now, crash t/p/c040")
-	p.expect("[4 4 8 10 10 4]", p.passWaves(99))
+	p.passWaves(5)
+	p.playHistory("settle now, crash t/p/c012")
+	p.expect("[2 2 3 3 2]", p.passWaves(99))
 	p.expectOutcome("reverted p=v1")
 }
 

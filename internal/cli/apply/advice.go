@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/treefile"
+	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -46,6 +47,16 @@ func (d deployedTrees) repeatsBackupAdvice(files []tree.Spec) bool {
 		}
 	}
 	return true
+}
+
+// isChanged reports whether a deploy with these plans changes a child. Without a plan or a running revision, it may change any.
+func (d deployedTrees) isChanged(child string, plans []apitype.Plan) bool {
+	if _, wasRunning := d[tree.TreeName(child)]; !wasRunning || len(plans) == 0 {
+		return true
+	}
+	return slices.ContainsFunc(plans, func(p apitype.Plan) bool {
+		return slices.ContainsFunc(p.Changes, func(ch spec.Change) bool { return ch.Path == child })
+	})
 }
 
 // listNewLinks returns the links of the URLs that the trees did not serve before, without redirects.

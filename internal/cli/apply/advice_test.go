@@ -41,3 +41,16 @@ func TestPublishedAddressIsOnANodeThatServesIt(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestWhichChildrenADeployChanges(t *testing.T) {
+	deployed := deployedTrees{"shop": {Name: "shop"}}
+	plans := []apitype.Plan{{Tree: "shop", Changes: []spec.Change{{Path: "shop"}, {Path: "shop/worker"}}}}
+	for child, want := range map[string]bool{"shop/worker": true, "shop/web": false, "blog/web": true} {
+		if got := deployed.isChanged(child, plans); got != want {
+			t.Errorf("%s: got %v, want %v", child, got, want)
+		}
+	}
+	if !deployed.isChanged("shop/web", nil) {
+		t.Error("without a plan, shop/web counts as unchanged")
+	}
+}

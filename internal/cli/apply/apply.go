@@ -249,13 +249,16 @@ type submittedDeploy struct {
 
 func (r applyRequest) waitForDeploy(c *cli.Context, cl *client.Client, d submittedDeploy) error {
 	names := r.names
+	isChanged := func(child string) bool {
+		return slices.Contains(names, tree.TreeName(child)) && r.deployed.isChanged(child, d.plans)
+	}
 	defer reportEarlierBackups(c, cl, names, d.texts) // an empty volume may also be why the deploy fails
 	change := await.Change{Index: d.done.Index, StableFor: r.stableFor, Revisions: await.Revisions{names[0]: d.done.Revision}, Applied: treefile.ParseAll(d.texts)}
 	change.Confirm = func() error {
 		if err := await.CheckFilesAreCurrent(c.Context, cl, d.texts); err != nil {
 			return err
 		}
-		printPublishedPorts(c.Context, c.App.Writer, cl, names) // before the result, which scripts read from the last line
+		printPublishedPorts(c.Context, c.App.Writer, cl, isChanged) // before the result, which scripts read from the last line
 		printFirstBackups(c, cl, names, d.backups)
 		d.backups = nil // the conversion of a volume causes a second call
 		return nil
@@ -267,7 +270,7 @@ func (r applyRequest) waitForDeploy(c *cli.Context, cl *client.Client, d submitt
 	if err := await.Settled(c, cl, change, names...); err != nil {
 		return err
 	}
-	awaitCertificates(c, cl, names, r.deployed)
+	awaitCertificates(c, cl, names, r.deployed, isChanged)
 	return await.CheckDeployedMirrors(c, cl, names)
 }
 

@@ -21,7 +21,7 @@ const certificateWait = time.Minute
 
 // awaitCertificates waits until each URL of the trees has a certificate or a failed order, and then prints the URLs. A missing
 // certificate does not fail a deploy, because the cluster keeps trying, and a rollback would not help.
-func awaitCertificates(c *cli.Context, cl *client.Client, trees []string, deployed deployedTrees) {
+func awaitCertificates(c *cli.Context, cl *client.Client, trees []string, deployed deployedTrees, isChanged func(child string) bool) {
 	ctx, cancel := context.WithTimeout(c.Context, certificateWait)
 	defer cancel()
 	var own []apitype.URL
@@ -39,7 +39,7 @@ func awaitCertificates(c *cli.Context, cl *client.Client, trees []string, deploy
 	if links := deployed.listNewLinks(own); len(links) > 0 {
 		fmt.Fprintln(c.App.ErrWriter, show.Clean("note: a deploy does not prove that a new URL works, so open "+console.ShortList(links)))
 	}
-	show.DeployedURLs(c.App.Writer, c.App.ErrWriter, own, time.Now())
+	show.DeployedURLs(c.App.Writer, c.App.ErrWriter, own, isChanged, time.Now())
 }
 
 func isWaitingForCertificate(u apitype.URL) bool {

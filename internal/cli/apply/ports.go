@@ -14,17 +14,16 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/server/outside"
-	"github.com/selfware/selfware/tree"
 )
 
-// printPublishedPorts says where clients outside the cluster find the trees. The deploy does not depend on that, so errors
-// are ignored.
-func printPublishedPorts(ctx context.Context, w io.Writer, cl *client.Client, trees []string) {
+// printPublishedPorts says where clients outside the cluster find the children that a deploy has changed. The deploy does not
+// depend on that, so errors are ignored.
+func printPublishedPorts(ctx context.Context, w io.Writer, cl *client.Client, isChanged func(child string) bool) {
 	ctx, cancel := context.WithTimeout(ctx, connect.PreviewTimeout)
 	defer cancel()
 	ports, _ := cl.Ports(ctx)
 	ports = slices.DeleteFunc(ports, func(p apitype.Port) bool {
-		return p.Publish == 0 || p.Status == "refusing" || !slices.Contains(trees, tree.TreeName(p.Path))
+		return p.Publish == 0 || p.Status == "refusing" || !isChanged(p.Path)
 	})
 	if len(ports) == 0 {
 		return

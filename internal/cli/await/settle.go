@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -164,6 +163,7 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 			}
 			latest[name] = t
 			slow.explainWaits(ctx, t)
+			problems.recordProgress(t, time.Now())
 			problems.printNew(ctx, time.Now())
 			if change.Observe != nil {
 				change.Observe(ctx, t)
@@ -184,7 +184,9 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 		return signals.ExplainInterrupt(c, explainLostContact(err, whatContinues), whatContinues, "`selfware-node status` shows its progress")
 	}
 	for _, name := range trees {
-		printCheckedAnswers(c.App.Writer, latest[name])
+		if t := latest[name]; t.CheckedAnswers != nil && hasRestartedSite(c.Context, cl, t, change.Index) {
+			printCheckedAnswers(c.App.Writer, t.Name, *t.CheckedAnswers)
+		}
 	}
 	printPortFaults(c.App.ErrWriter, fetchFaultyPorts(c.Context, cl, trees))
 	return nil
@@ -197,19 +199,6 @@ func explainLostContact(err error, whatContinues string) error {
 		p.Detail = whatContinues + ", but this command cannot follow it: " + textutil.OmitNothingWasDone(p.Detail)
 	}
 	return err
-}
-
-// printCheckedAnswers says on how many answers the success of a tree's update rests.
-func printCheckedAnswers(w io.Writer, t apitype.TreeStatus) {
-	switch count := t.CheckedAnswers; {
-	case count == nil:
-	case *count == 0:
-		fmt.Fprintf(w, "the update of %s was accepted without a good answer of its sites: they did not change, the check was off, or they failed before too\n", t.Name)
-	case *count == 1:
-		fmt.Fprintf(w, "the update of %s was checked with 1 answer of its sites\n", t.Name)
-	default:
-		fmt.Fprintf(w, "the update of %s was checked with %d answers of its sites\n", t.Name, *count)
-	}
 }
 
 // isInFirstStart reports whether a worker is starting and has not crashed recently. Its earlier runs then

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/redact"
 	"github.com/selfware/selfware/internal/cli/console"
@@ -16,8 +17,8 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// otherProblemsDelay is how long a wait must last before it prints the problems of the trees that its own trees depend on,
-// and warnings about the whole cluster or its load. They may be the cause of a long wait, but
+// otherProblemsDelay is how long a wait must make no progress before it prints the problems of the trees that its own trees
+// depend on, and warnings about the whole cluster or its load. They may be the cause of a long wait, but
 // an ordinary deploy should not repeat them.
 const otherProblemsDelay = 30 * time.Second
 
@@ -26,14 +27,30 @@ type waitProblems struct {
 	w              io.Writer
 	cl             *client.Client
 	trees          []string
-	related        []string // the result of fetchRelatedTrees, once the wait has lasted for otherProblemsDelay
+	related        []string // the result of fetchRelatedTrees, once the wait has stalled
 	secretEnv      []string // see Change
 	began, askedAt time.Time
+	advancedAt     time.Time       // when an update last completed a worker, or else began
+	done           map[string]int  // the workers that the update of each tree has completed
 	printed        map[string]bool // by the id of a problem: whether it was printed with output
 }
 
 func newWaitProblems(w io.Writer, cl *client.Client, trees, secretEnv []string) *waitProblems {
-	return &waitProblems{w: w, cl: cl, trees: trees, secretEnv: secretEnv, began: time.Now(), printed: make(map[string]bool)}
+	now := time.Now()
+	return &waitProblems{
+		w: w, cl: cl, trees: trees, secretEnv: secretEnv, began: now, advancedAt: now, done: make(map[string]int), printed: make(map[string]bool),
+	}
+}
+
+// recordProgress notes whether the update of a tree has advanced.
+func (s *waitProblems) recordProgress(t apitype.TreeStatus, now time.Time) {
+	if r := t.Rollout; r != nil && r.Status == "updating" && r.Done > s.done[t.Name] {
+		s.done[t.Name], s.advancedAt = r.Done, now
+	}
+}
+
+func (s *waitProblems) hasStalled(now time.Time) bool {
+	return now.Sub(s.advancedAt) >= otherProblemsDelay
 }
 
 // printNew prints each problem once, and a second time if the output of its program arrives later.
@@ -45,7 +62,7 @@ func (s *waitProblems) printNew(ctx context.Context, now time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, QuoteTimeout)
 	defer cancel()
 	all, _ := s.cl.Problems(ctx) // the wait goes on without them
-	if s.related == nil && now.Sub(s.began) >= otherProblemsDelay {
+	if s.related == nil && s.hasStalled(now) {
 		s.related = fetchRelatedTrees(ctx, s.cl, s.trees)
 	}
 	fresh := view.Overview{Sentence: "Meanwhile, status reports:", Now: all.Now}
@@ -73,13 +90,12 @@ func (s *waitProblems) isRelevant(p view.Problem, now time.Time) bool {
 	if p.Severity == view.Note || p.Kind == view.UpdateHalted || p.Kind == view.UpdateReverted || p.Kind == view.MixedRevisions { // the wait reports these itself
 		return false
 	}
-	waited := now.Sub(s.began)
 	switch name := tree.TreeName(p.Path); {
 	case p.Path == "":
 		isNodeFault := p.Node != "" && p.Kind != view.NodeSaturated && p.Kind != view.DiskSlow
-		return isNodeFault || p.Severity == view.Act || p.Down > 0 || waited >= otherProblemsDelay
+		return isNodeFault || p.Severity == view.Act || p.Down > 0 || s.hasStalled(now)
 	case slices.Contains(s.trees, name):
-		return waited >= slowStartInterval // the change may be about to fix the problem
+		return now.Sub(s.began) >= slowStartInterval // the change may be about to fix the problem
 	default:
 		return slices.Contains(s.related, name)
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/view"
@@ -46,5 +47,16 @@ func TestWaitPrintsEachProblemOnce(t *testing.T) {
 		if !regexp.MustCompile(want).MatchString(out.String()) {
 			t.Errorf("call %d prints %q", i, &out)
 		}
+	}
+
+	out.Reset()
+	s = newWaitProblems(&out, cl, []string{"shop"}, nil)
+	for done := range 9 {
+		now := s.began.Add(time.Duration(done) * 10 * time.Second)
+		s.recordProgress(apitype.TreeStatus{Name: "shop", Rollout: &apitype.Rollout{Status: "updating", Done: done}}, now)
+		s.printNew(t.Context(), now)
+	}
+	if strings.Contains(out.String(), "no tunnel") {
+		t.Errorf("an update that advances prints the problems of other trees:\n%s", &out)
 	}
 }

@@ -99,6 +99,13 @@ func (w *Wait) For(what string) {
 	w.what = what
 }
 
+// Refine is like For, but without a terminal the new description causes no line of its own.
+func (w *Wait) Refine(what string) {
+	w.d.mu.Lock()
+	defer w.d.mu.Unlock()
+	w.what, w.printed = what, what
+}
+
 // End ends the wait. Further calls do nothing.
 func (w *Wait) End() {
 	w.d.mu.Lock()

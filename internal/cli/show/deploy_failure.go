@@ -25,15 +25,9 @@ type childFailure struct {
 // updateError reports an update that has halted or was rolled back.
 func (t *settlingTree) updateError() error {
 	name, r := t.tree.Name, t.tree.Rollout
-	result, next := "the update was rolled back, and the previous revision runs again", "fix the cause and apply the file again"
-	for _, ch := range t.tree.Children {
-		if _, isWorker := t.workers[ch.Path]; isWorker && (!isSteady(ch) || ch.Status == "away") {
-			result = "the update was rolled back; " + Clean(ch.Path) + " does not serve"
-			if ch.Status == "backoff" {
-				result = "the update was rolled back; " + Clean(ch.Path) + " is waiting to restart"
-			}
-			break
-		}
+	result, next := "the update was rolled back", "fix the cause and apply the file again"
+	if t.countInstances().isAllWell() {
+		result += ", and the previous revision runs again"
 	}
 	result = textutil.JoinClauses(result, Clean(cmdline.DescribeSkipped(r.Skipped)))
 	if isHalted(r) {
@@ -59,7 +53,7 @@ func (t *settlingTree) updateError() error {
 		result, next = describeOverdueMigration(t.tree)
 	}
 	if t.failedUpdate.path == "" {
-		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)
+		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), t.formatResult(result), "next:   "+next)
 	}
 	if isHalted(r) && !r.Paused && r.Migration == "" {
 		result += "; " + Clean(t.failedUpdate.path) + " still has the change that failed" + t.describeOthersOnTrial()
@@ -91,7 +85,7 @@ func (t *settlingTree) gaveUpError() error {
 		result += "; the change stays applied"
 	}
 	if failure.path == "" {
-		return joinLines("the deploy of "+name+" failed:"+listUnsettled(t.tree), "result: "+result, "next:   "+next)
+		return joinLines("the deploy of "+name+" failed:"+listUnsettled(t.tree), t.formatResult(result), "next:   "+next)
 	}
 	return t.failureReport(failure, result, next)
 }
@@ -128,7 +122,7 @@ func (t *settlingTree) timeoutError(headline string) error {
 		ch := t.tree.Children[i]
 		lines = append(lines, lastoutput.Quote(ch.Path, t.LastLines(ch.Path, ch.Node))...)
 	}
-	return joinLines(append(lines, "result: "+result)...)
+	return joinLines(append(lines, t.formatResult(result))...)
 }
 
 func isStartingWorker(ch apitype.ChildStatus) bool {
@@ -147,7 +141,7 @@ func (t *settlingTree) failureReport(f childFailure, result, next string) error 
 		lines = append(lines, "cause:  "+Clean(f.cause))
 	}
 	output := lastoutput.Quote(f.path, t.outputOf(f))
-	lines = slices.Concat(lines, output, []string{"result: " + result})
+	lines = slices.Concat(lines, output, []string{t.formatResult(result)})
 	if len(output) == 0 {
 		return joinLines(append(lines, "next:   `"+cmdline.Format("why", f.path)+"` shows what happened", "then:   "+next)...)
 	}

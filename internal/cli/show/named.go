@@ -1,8 +1,6 @@
 package show
 
 import (
-	"fmt"
-	"io"
 	"maps"
 	"path"
 	"slices"
@@ -13,26 +11,13 @@ import (
 
 // This file is about named pools in a Wait. Each instance may be broken for a reason of its own, so a pool needs only one that works.
 
-// namedPool counts the instances of a named pool that should run.
-type namedPool struct {
-	serving int
-	down    []apitype.ChildStatus
-}
-
-// countNamedPools returns the named pools that have instances which should run, by path.
-func countNamedPools(t apitype.TreeStatus) map[string]namedPool {
-	pools := make(map[string]namedPool)
+// findNamedPools returns the paths of the named pools that have instances which should run.
+func findNamedPools(t apitype.TreeStatus) map[string]bool {
+	pools := make(map[string]bool)
 	for _, ch := range t.Children {
-		if !ch.Named || slices.Contains([]string{"stopped", "finished", "paused"}, ch.Status) {
-			continue
+		if ch.Named && !slices.Contains([]string{"stopped", "finished", "paused"}, ch.Status) {
+			pools[path.Dir(ch.Path)] = true
 		}
-		pool := pools[path.Dir(ch.Path)]
-		if ch.Status == "running" && isSteady(ch) {
-			pool.serving++
-		} else {
-			pool.down = append(pool.down, ch)
-		}
-		pools[path.Dir(ch.Path)] = pool
 	}
 	return pools
 }
@@ -46,7 +31,7 @@ type namedRun struct {
 // updateNamedPools looks for a named pool that should have a serving instance, and has none that has stayed up. A crashing
 // instance serves for a moment after each start, so one poll is no evidence.
 func (t *settlingTree) updateNamedPools(now apitype.TreeStatus) {
-	unproven, since := countNamedPools(now), make(map[namedRun]time.Time)
+	unproven, since := findNamedPools(now), make(map[namedRun]time.Time)
 	for _, ch := range now.Children {
 		if !ch.Named || ch.Status != "running" || !isSteady(ch) {
 			continue
@@ -64,17 +49,5 @@ func (t *settlingTree) updateNamedPools(now apitype.TreeStatus) {
 	t.servingSince, t.awaitedPool = since, ""
 	if len(unproven) > 0 {
 		t.awaitedPool = slices.Min(slices.Collect(maps.Keys(unproven)))
-	}
-}
-
-// printNamedPools prints a row for each named pool, and for the first few of its instances that do not serve.
-func printNamedPools(w io.Writer, t apitype.TreeStatus, pathWidth int, s Style) {
-	pools := countNamedPools(t)
-	for _, name := range slices.Sorted(maps.Keys(pools)) {
-		pool := pools[name]
-		fmt.Fprintf(w, "  %-*s  %d of %d instances serve\n", pathWidth, Clean(name), pool.serving, pool.serving+len(pool.down))
-		for _, ch := range pool.down[:min(len(pool.down), maxListedChildren)] {
-			printChildRow(w, ch, pathWidth, s)
-		}
 	}
 }

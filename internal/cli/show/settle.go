@@ -22,7 +22,7 @@ const pollInterval = 150 * time.Millisecond
 
 // Wait waits until trees have settled after a change.
 type Wait struct {
-	W     io.Writer // receives the progress, and at the end the status of each worker
+	W     io.Writer // receives the progress, and the verdict of a deploy that has succeeded
 	Style Style
 	Index uint64 // index of the change's log entry
 	// Stable is how long all children must be up without a crash. Without it, a child that crashes soon
@@ -76,7 +76,7 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 			}
 			if done && !ok {
 				done = false
-				spinner.For(t.describeWhatIsMissing())
+				spinner.Refine(t.describeWhatIsMissing())
 			}
 		}
 		if done {
@@ -92,6 +92,9 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 func (w *Wait) confirmAndPrint(trees []*settlingTree) error {
 	if w.Confirm != nil {
 		if err := w.Confirm(); err != nil {
+			for _, t := range trees {
+				err = fmt.Errorf("%w\n%s", err, t.formatResult("tree "+Clean(t.tree.Name)+" is "+t.tree.Status))
+			}
 			return err
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -49,6 +48,7 @@ type settlingTree struct {
 
 // updateStatus records the tree's current status, and prints what has changed.
 func (t *settlingTree) updateStatus(now apitype.TreeStatus) {
+	t.printEstimate(now)
 	t.printProgress(now)
 	workers := make(map[string]apitype.ChildStatus)
 	t.updateNamedPools(now)
@@ -94,35 +94,6 @@ func isSteady(ch apitype.ChildStatus) bool {
 	return !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
 }
 
-// describeWhatIsMissing says what a tree that has not settled is waiting for. A log gets a line for each new text,
-// so the text lacks the steps that printProgress prints, and has a countdown only at a terminal.
-func (t *settlingTree) describeWhatIsMissing() string {
-	var left []string
-	for _, ch := range t.tree.Children {
-		if _, worker := t.workers[ch.Path]; worker && !isSteady(ch) {
-			left = append(left, fmt.Sprintf("%s (%s)", ch.Path, ShortStatus(ch)))
-		}
-	}
-	switch r, unrecovered := t.tree.Rollout, t.findUnrecovered(false); {
-	case isRolling(r) && r.Status == "reverting":
-		return "the rollback of " + t.tree.Name
-	case isRolling(r), mayStillRollBack(r):
-		return "the update of " + t.tree.Name
-	case len(left) > 0:
-		return progress.Left(left, len(t.workers), "children")
-	case t.awaitedPool != "":
-		return fmt.Sprintf("an instance of %s to stay up for %v", t.awaitedPool, t.Stable)
-	case unrecovered != nil:
-		return fmt.Sprintf("%s to stay up for %v after its crash", unrecovered.lastCrash.path, unrecovered.needs)
-	case t.findRunningMigration() != "":
-		return "the exit of " + t.findRunningMigration()
-	case !t.Style.Person:
-		return fmt.Sprintf("%s to stay up for %v", t.tree.Name, t.Stable)
-	}
-	rest := t.Stable - min(time.Since(t.upSince), time.Since(t.crashed))
-	return fmt.Sprintf("%s to stay up for another %v", t.tree.Name, max(rest.Round(time.Second), time.Second))
-}
-
 // ShortStatus describes in a few words a worker that a command waits for.
 func ShortStatus(ch apitype.ChildStatus) string {
 	switch {
@@ -152,31 +123,6 @@ func (t *settlingTree) recordEvent(e apitype.Event) {
 	}
 	t.recordIfCrash(e)
 	t.recordRun(e)
-}
-
-// printProgress prints each step of an update, and the first few workers that crash or fit on no node.
-// Other changes are left out, so that they do not bury the reason of a failure.
-func (t *settlingTree) printProgress(now apitype.TreeStatus) {
-	if r := now.Rollout; isRolling(r) {
-		if state := fmt.Sprint(r.Status, r.Done, r.Total, r.Migration, r.SuspectNodes); t.rollout != state {
-			t.rollout = state
-			withoutReason := *r
-			withoutReason.Why = ""
-			fmt.Fprintln(t.W, "  "+describeRollout(&withoutReason, t.Style))
-		}
-		advice, before := describeEndOfMigration(now, r.Migration), t.tree.Rollout
-		if r.Migration != "" && (before == nil || describeEndOfMigration(t.tree, before.Migration) != advice) {
-			fmt.Fprintln(t.W, "  if the migration is stuck, "+advice)
-		}
-		t.lastMigration = r.Migration
-	}
-	for _, ch := range now.Children {
-		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere
-		if inTrouble && !ch.Supervisor && !ch.StandIn && !t.noticed[ch.Path] && len(t.noticed) < maxListedChildren {
-			t.noticed[ch.Path] = true
-			printChildRow(t.W, ch, pathColumnWidth(now), t.Style)
-		}
-	}
 }
 
 // recordIfCrash records an event if it is a crash. A crash from just before the change counts too,
@@ -222,12 +168,7 @@ func (t *settlingTree) hasChildWithStatus(status string) bool {
 
 // hasStartingWorker reports whether a worker is not up yet. A worker that waits to restart after a crash does not count.
 func (t *settlingTree) hasStartingWorker() bool {
-	for _, ch := range t.workers {
-		if !isSteady(ch) && ch.Status != "backoff" {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(t.countInstances().down, func(ch apitype.ChildStatus) bool { return !isSteady(ch) && ch.Status != "backoff" })
 }
 
 // isStable reports whether all children have been up for long enough, or no running child is in doubt.
@@ -260,7 +201,7 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 			return false, t.updateError()
 		}
 	case up && t.tree.Status == "degraded" && !isAtCanary(t.tree.Rollout) && (t.hasChildWithStatus("paused") || t.hasChildWithStatus("away")):
-		return false, fmt.Errorf("tree %s is degraded, because not all of its children can run:%s", t.tree.Name, Unsettled(t.tree))
+		return false, fmt.Errorf("tree %s is degraded, because not all of its children can run:%s\n%s", t.tree.Name, Unsettled(t.tree), t.formatResult(""))
 	case up && unrecovered == nil && (t.isStable() || timedOut && time.Since(t.crashed) >= t.Stable):
 		return t.checkMigrations(timedOut)
 	case timedOut:
@@ -301,22 +242,19 @@ func (t *settlingTree) permanentFailure(timedOut bool) error {
 	return nil
 }
 
-// printSettled prints the state of a tree that has settled.
+// printSettled prints the verdict on a tree that has settled. The first few instances that are down get a row with the reason.
 func (t *settlingTree) printSettled() {
-	width := pathColumnWidth(t.tree)
-	for _, ch := range t.tree.Children {
-		if !ch.Supervisor && !ch.Named {
-			printChildRow(t.W, ch, width, t.Style)
-		}
+	down, width := t.countInstances().down, pathColumnWidth(t.tree)
+	for _, ch := range down[:min(len(down), maxListedChildren)] {
+		printChildRow(t.W, ch, width, t.Style)
 	}
-	printNamedPools(t.W, t.tree, width, t.Style)
+	name, took := t.tree.Name, time.Since(t.began).Round(10*time.Millisecond)
 	if r := t.tree.Rollout; isAtCanary(r) {
-		name := t.tree.Name
-		fmt.Fprintf(t.W, "the canary of %s is up (after %v); the update is waiting, with %s left\n",
-			Clean(name), time.Since(t.began).Round(10*time.Millisecond), textutil.Count(r.Total-r.Done, "instance", "instances"))
+		fmt.Fprintf(t.W, "the canary of %s is up (after %v); the update is waiting, with %s left; %s\n",
+			Clean(name), took, textutil.Count(r.Total-r.Done, "instance", "instances"), t.describeInstances())
 		fmt.Fprintf(t.W, "  to continue:  %s\n  to roll back: %s\n", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))
 		return
 	}
 	status := t.Style.colorize(colorOf(t.tree.Status), t.tree.Status)
-	fmt.Fprintf(t.W, "tree %s is %s (after %v)%s\n", Clean(t.tree.Name), status, time.Since(t.began).Round(10*time.Millisecond), describePausedChildren(t.tree))
+	fmt.Fprintf(t.W, "tree %s is %s (after %v): %s%s\n", Clean(name), status, took, t.describeInstances(), describePausedChildren(t.tree))
 }

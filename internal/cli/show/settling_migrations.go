@@ -22,8 +22,8 @@ func (t *settlingTree) findRunningMigration() string {
 func (t *settlingTree) checkMigrations(timedOut bool) (bool, error) {
 	path := t.findRunningMigration()
 	if path != "" && timedOut {
-		return false, fmt.Errorf("%s is still running, so it is not known whether it succeeds; the rest of %s is up\n`%s` shows its output",
-			Clean(path), Clean(t.tree.Name), cmdline.Format("logs", path))
+		return false, fmt.Errorf("%s is still running, so it is not known whether it succeeds; the rest of %s is up; %s\n`%s` shows its output",
+			Clean(path), Clean(t.tree.Name), t.describeInstances(), cmdline.Format("logs", path))
 	}
 	return path == "", nil
 }

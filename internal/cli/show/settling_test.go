@@ -147,7 +147,7 @@ func TestReportOfAHaltedUpdateSaysWhereTheChangeStays(t *testing.T) {
 	}
 }
 
-func TestLogGetsNoCountdownAndNoStepTwice(t *testing.T) {
+func TestLogGetsOneLineOfProgressAMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		began := time.Now()
@@ -157,10 +157,10 @@ func TestLogGetsNoCountdownAndNoStepTwice(t *testing.T) {
 			}
 			return statusOf("running", "running", "", 1), nil
 		})
-		w.Stable = 30 * time.Second
+		w.Stable = 40 * time.Second
 		display := &progress.Display{W: &log}
 		err := w.Settle(display.In(t.Context()), "shop")
-		if want := "1s: waiting for the update of shop\n31s: waiting for shop to stay up for 30s\n"; err != nil || log.String() != want {
+		if want := "1s: waiting for the update of shop (0 of 5 done, now shop/a)\n1m1s: waiting for shop to stay up for 40s\n"; err != nil || log.String() != want {
 			t.Errorf("got %q and %v, want %q", &log, err, want)
 		}
 	})
@@ -221,7 +221,7 @@ func TestApplyWaitsUntilAHaltIsFinal(t *testing.T) {
 }
 
 func TestRollbackIsReportedBesideAWorkerThatIsDown(t *testing.T) {
-	for state, want := range map[string]string{"backoff": "is waiting to restart", "starting": "does not serve", "away": "does not serve"} {
+	for _, state := range []string{"backoff", "starting", "away"} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
@@ -230,7 +230,7 @@ func TestRollbackIsReportedBesideAWorkerThatIsDown(t *testing.T) {
 				status.Rollout = &apitype.Rollout{Status: "reverted"}
 				return status, nil
 			})
-			want = "the update was rolled back; shop/a " + want
+			const want = "the update was rolled back; 0 of 1 instance serves; shop/a is down"
 			if err := w.Settle(ctx, "shop"); err == nil || !strings.Contains(err.Error(), want) || ctx.Err() != nil {
 				t.Errorf("got %v, want %q before the timeout", err, want)
 			}

@@ -232,16 +232,16 @@ func waits(t apitype.TreeStatus) apitype.TreeStatus {
 
 func TestSettle(t *testing.T) {
 	pending, running := statusOf("degraded", "pending", "", 1), statusOf("running", "running", "", 1)
-	staged := statusOf("running", "running", "", 1)
-	staged.Children = append(staged.Children, apitype.ChildStatus{Path: "shop/stage-2/wordpress", Status: "running"})
+	staged := statusOf("running", "away", "", 1)
+	staged.Children = append(staged.Children, apitype.ChildStatus{Path: "shop/stage-2/wordpress", Status: "away"})
 	tests := []struct {
 		name  string
 		steps steps
 		err   string
 		out   string
 	}{
-		{"it has a long path", steps{staged}, "", "shop/a                  running   on n1\n  shop/stage-2/wordpress  running"},
-		{"it starts", steps{pending, running}, "", "shop/a                running   on n1\ntree shop is running"},
+		{"it has a long path", steps{staged}, "", "shop/a                  away      on n1\n  shop/stage-2/wordpress  away"},
+		{"it starts", steps{pending, running}, "", "tree shop is running (after 5.25s): 1 of 1 instance serves\n"},
 		{"it is done", steps{statusOf("running", "finished", "", 1)}, "", "tree shop is running"},
 		{"it is paused", steps{waits(running)}, "", "; shop/web is paused and will be updated when you resume it\n"},
 		{"all of it is stopped", steps{statusOf("stopped", "stopped", "", 1)}, "", "tree shop is stopped"},
@@ -249,8 +249,7 @@ func TestSettle(t *testing.T) {
 		{"it dies and runs again", steps{running, statusOf("running", "running", "", 2)}, "", "tree shop is running"},
 		{"the tree fails", steps{pending, statusOf("failed", "stopped", "gave up", 1)}, "the deploy of shop failed:\nshop/a is stopped: gave up", ""},
 		{"a child fails for good", steps{statusOf("running", "failed", "exit code 1", 1)}, "shop/a has failed: exit code 1", ""},
-		{"it rolls", steps{rolls("updating", 0, "", "shop/a"), rolls("updating", 1, "", "shop/b"), running}, "",
-			"  updating (0 of 5 done), waiting for shop/a\n  updating (1 of 5 done), waiting for shop/b\n  shop/a                running   on n1\ntree shop is running"},
+		{"it rolls", steps{rolls("updating", 0, "", "shop/a"), rolls("updating", 1, "", "shop/b"), running}, "", "tree shop is running"},
 		{"it halts", steps{rolls("updating", 0, "", "shop/a"), rolls("halted", 1, "shop/b failed")}, "cause:  shop/b failed\nresult: the update is halted, with 1 of 5 children updated", ""},
 		{"it is taken back", steps{rolls("reverting", 0, "shop/b failed", "shop/a"), rolls("reverted", 1, "shop/b failed")},
 			"cause:  shop/b failed\nresult: the update was rolled back", "reverting (0 of 5 done), waiting for shop/a\n"},

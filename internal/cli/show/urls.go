@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/status/sitestatus"
 	"github.com/selfware/selfware/view"
 )
@@ -115,16 +118,23 @@ func formatSettings(s *site.Settings) string {
 // maxDeployedURLs is how many URLs are named after a deploy.
 const maxDeployedURLs = 10
 
-// DeployedURLs says where the trees of a deploy can be reached, and warns about the URLs that fail or have no certificate.
-func DeployedURLs(out, warnings io.Writer, urls []apitype.URL, now time.Time) {
+// DeployedURLs says where the children that a deploy has changed can be reached. It warns about all URLs that fail or have no
+// certificate.
+func DeployedURLs(out, warnings io.Writer, urls []apitype.URL, isChanged func(child string) bool, now time.Time) {
+	links := make(map[string][]string)
 	for _, u := range urls[:min(len(urls), maxDeployedURLs)] {
 		switch c := u.Certificate; {
 		case c != nil && c.Expires.IsZero() && c.Error == "":
 			fmt.Fprintln(warnings, Clean("warning: "+u.URL+" has no certificate yet; `selfware-node urls` shows when it has one"))
 		case u.RedirectTo == "" && (c == nil || !c.Expires.IsZero()):
 			warnIfFailing(warnings, u)
-			fmt.Fprintln(out, Clean(u.Path+" is at "+u.Link))
+			if isChanged(u.Path) {
+				links[u.Path] = append(links[u.Path], u.Link)
+			}
 		}
+	}
+	for _, child := range slices.Sorted(maps.Keys(links)) {
+		fmt.Fprintln(out, Clean(child+" is at "+textutil.AndList(links[child])))
 	}
 	faults := describeCertificateFaults(urls, now)
 	for _, text := range faults[:min(len(faults), maxDeployedURLs)] {

@@ -30,9 +30,18 @@ func TestDeployWarnsOfURLsThatDoNotWork(t *testing.T) {
 	} {
 		u.Path, u.Link = "shop/a", "http://a.test"
 		var out, warnings strings.Builder
-		DeployedURLs(&out, &warnings, []apitype.URL{u}, time.Time{})
+		DeployedURLs(&out, &warnings, []apitype.URL{u}, func(string) bool { return true }, time.Time{})
 		if out.String() != "shop/a is at http://a.test\n" || !strings.Contains(warnings.String(), want) || want == "" && warnings.Len() > 0 {
 			t.Errorf("%+v prints %q and warns %q", u, &out, &warnings)
 		}
+	}
+}
+
+func TestDeployNamesOnlyTheSitesThatItChanges(t *testing.T) {
+	var out, warnings strings.Builder
+	urls := []apitype.URL{{Path: "shop/a", Link: "http://a.test"}, {Path: "shop/a", Link: "http://www.a.test"}, {Path: "shop/b", Link: "http://b.test", Down: true}}
+	DeployedURLs(&out, &warnings, urls, func(child string) bool { return child == "shop/a" }, time.Time{})
+	if out.String() != "shop/a is at http://a.test and http://www.a.test\n" || !strings.Contains(warnings.String(), "http://b.test is down") {
+		t.Errorf("it prints %q and warns %q", &out, &warnings)
 	}
 }

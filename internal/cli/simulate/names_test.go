@@ -74,9 +74,6 @@ func TestNames(t *testing.T) {
 
 func TestDeployToManyCustomersTakesMinutes(t *testing.T) {
 	for customers, limit := range map[int]time.Duration{100: 2 * time.Minute, 1000: 4 * time.Minute} {
-		if customers > 100 && testing.Short() {
-			continue
-		}
 		s := playNames(t, make(map[string]int), nil)
 		s.runProgram, s.update = runHealthyProgram, ""
 		s.changeNames(listCustomers(customers-1), nil)
