@@ -33,7 +33,7 @@ func (s *survey) reportExposure(e decide.Exposure) {
 		f.Cause = "its child does not ask for " + e.Node.Name + " with needs or nodes"
 		f.addRemedies(remedies...)
 		f.addRemedies(
-			editTreeRemedy("If it belongs there, add "+e.Node.Name+" to nodes", tree.TreeName(e.Name)),
+			editTreeRemedy("If it belongs there, ask for "+e.Node.Name, tree.TreeName(e.Name)),
 			commandRemedy("Or let "+e.Node.Name+" have the secrets and volumes of every child", "trust", e.Node.Name),
 		)
 	})

@@ -82,7 +82,7 @@ func listExposedWorkers(v fsm.View, spec *tree.Spec) (all []Exposure) {
 			return
 		}
 		for worker := range child.All() {
-			if !worker.Worker() || v.Where()[worker.Path()] == "" && !c.Stays && !worker.PerNode() {
+			if !worker.Worker() || v.Where()[worker.Path()] == "" && !returnsToLastNode(c) {
 				continue
 			}
 			if n := findUntrustedMember(v, worker.Node()); n != nil && !n.MayHoldPrivateData(&c.Placement) {
@@ -91,6 +91,11 @@ func listExposedWorkers(v fsm.View, spec *tree.Spec) (all []Exposure) {
 		}
 	})
 	return all
+}
+
+// returnsToLastNode reports whether a worker without a process will start on the node that it had. A pinned job follows its pin.
+func returnsToLastNode(c *tree.ChildSpec) bool {
+	return c.EachNode || c.Stays && (c.Job == nil || !c.IsPinned())
 }
 
 // nameInFile returns the name that a volume such as shop/cache/2 has in its tree file.
@@ -176,7 +181,9 @@ func checkTiesToUntrustedNodes(v fsm.View, next *tree.Spec) (err error) {
 		return fmt.Errorf(format, tree.ErrRefused, path, n.Name, tie, AdviseOnTrust(n))
 	}
 	for _, e := range listExposedWorkers(v, next) {
-		if e.Spec.Stays && !e.Spec.EachNode && !e.Worker.Spec().Program.HasPrivateData() {
+		now := e.Worker.Spec()
+		isTiedWithData := len(now.Program.Volumes) > 0 || now.Stays && now.Program.HasSecrets()
+		if returnsToLastNode(e.Spec) && !e.Spec.EachNode && !isTiedWithData {
 			return refuse(e.Name, "it has move_after: never", e.Node)
 		}
 	}

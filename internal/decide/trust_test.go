@@ -176,6 +176,9 @@ func TestApplyThatWouldBringSecretsToAnUntrustedNodeIsRefused(t *testing.T) {
 	} {
 		c.expectApplyCheck(children, want)
 	}
+	c.do(verbCommand("stop", "shop/api", ""))
+	c.applyShop("{id: api, run: x, " + withSecret + "}") // it has never had the secret on its last node
+	c.expectApplyCheck("{id: api, run: x, move_after: never, "+withSecret+"}", "because it has move_after: never")
 }
 
 func TestBackupLeavesAnUntrustedNode(t *testing.T) {
