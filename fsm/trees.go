@@ -29,6 +29,9 @@ func Tag(spec tree.Spec) string {
 	return hex.EncodeToString(sum[:16])
 }
 
+// CheckTag returns the error that a request with this condition on a tree would get, or nil.
+func (v View) CheckTag(name, wantTag string) error { return v.s.checkTreeTag(name, wantTag) }
+
 // checkTreeTag refuses a request if somebody has changed the tree since the author of the request read
 // it (compare-and-set).
 func (s *state) checkTreeTag(name, wantTag string) error {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/paths"
-	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -32,6 +31,8 @@ type Preview struct {
 	Steps     []Step   `json:"steps" doc:"In order. A long list is cut short"`
 	Decisions []string `json:"decisions" doc:"The decisions that would be made at once. A long list is cut short"`
 	Partial   bool     `json:"partial,omitempty" doc:"The dry run stopped before the end, so more may happen"`
+	// Risks is set by the API, not by DryRun.
+	Risks []Risk `json:"risks,omitempty" doc:"What the action would lose or open. It then needs a confirmation"`
 }
 
 // Step is one thing that happens to a child or a volume.
@@ -49,10 +50,9 @@ type Step struct {
 func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, error) {
 	var cmd fsm.Command
 	var names Names
-	var filesLeft string
 	var err error
 	m.View(func(v fsm.View) {
-		names, filesLeft = NamesFor(v, only), decide.DescribeFilesLeftByMove(v, a.Target, a.To)
+		names = NamesFor(v, only)
 		if cmd, err = a.Command(v); err == nil && cmd.Needs().Level > v.Level() {
 			err = fmt.Errorf("%w: the upgrade of the cluster must be finished first; see `selfware-node upgrade`", tree.ErrRefused)
 		}
@@ -82,7 +82,7 @@ func DryRun(m *fsm.Machine, a Action, only string, now time.Duration) (Preview, 
 		}
 		p.Sentence += " " + formatCount(p.Stays, "child cannot move and keeps", "children cannot move and keep") + ending
 	}
-	p.Sentence = strings.TrimSpace(p.Sentence + p.describeVolumes() + " " + filesLeft)
+	p.Sentence = strings.TrimSpace(p.Sentence + p.describeVolumes())
 	p.setSteps(slices.DeleteFunc(r.steps, func(s step) bool { return !isVisible(only, s.Path) }), names)
 	return p, nil
 }

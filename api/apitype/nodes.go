@@ -101,7 +101,8 @@ type NodeUsage struct {
 
 // Leave has the options of a request to remove a node.
 type Leave struct {
-	Lose []string `json:"lose,omitempty" maxItems:"1000" doc:"Names of all volumes on the node, whose data is given up. A node with volumes cannot leave otherwise"`
+	Lose   []string `json:"lose,omitempty" maxItems:"1000" doc:"Names of all volumes on the node, whose data is given up. A node with volumes cannot leave otherwise"`
+	Stolen bool     `json:"stolen,omitempty" doc:"Others may control the node, so it leaves even if it reports stranded copies. Rotate the keys afterwards"`
 }
 
 // Drain has the options of a drain.

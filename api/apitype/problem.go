@@ -2,6 +2,8 @@ package apitype
 
 import (
 	"net/http"
+
+	"github.com/selfware/selfware/view"
 )
 
 // Codes of a Problem. They are stable: programs may depend on them. docs/reference/api.md has
@@ -10,6 +12,7 @@ const (
 	CodeBadRequest   = "bad_request"  // the request or the tree file is malformed; `errors` lists the mistakes
 	CodeNotFound     = "not_found"    // there is no such tree, child, node or route
 	CodeRefused      = "refused"      // the current state of the cluster does not allow the request
+	CodeUnconfirmed  = "unconfirmed"  // the request would lose data or open something, as `risks` says; to go ahead, repeat it with `?confirm=` and the value of `confirm`
 	CodeConflict     = "conflict"     // the state has changed in the meantime; read it again before you retry
 	CodeBusy         = "busy"         // there are too many requests; nothing was done, so retry in a moment
 	CodeNoLeader     = "no_leader"    // there is no leader; nothing was done, so it is safe to retry
@@ -22,16 +25,24 @@ const (
 	CodeInternal     = "internal"     // this is a bug in selfware
 )
 
+// ParamConfirm is the query parameter with which a request accepts risks. It is no header, because a node of version 0.9 would
+// not forward that.
+const ParamConfirm = "confirm"
+
 // Problem is the answer to a failed request: RFC 9457 with a code.
 type Problem struct {
 	Title  string `json:"title"`
 	Status int    `json:"status"`
 	// Code is one of the Code constants.
-	Code string `json:"code" enum:"bad_request,not_found,refused,conflict,busy,no_leader,uncertain,too_large,gone,forbidden,unauthorized,unreachable,internal" doc:"What went wrong, for programs"`
+	Code string `json:"code" enum:"bad_request,not_found,refused,unconfirmed,conflict,busy,no_leader,uncertain,too_large,gone,forbidden,unauthorized,unreachable,internal" doc:"What went wrong, for programs"`
 	// Detail is what went wrong and what to do, for people.
 	Detail string `json:"detail" doc:"What went wrong and what to do, for people"`
 	// Errors lists the individual mistakes in a request or in a tree file.
 	Errors []Mistake `json:"errors,omitempty"`
+	// Risks lists what the request would lose or open.
+	Risks []view.Risk `json:"risks,omitempty" doc:"What the request would lose or open"`
+	// Confirm is the value of ParamConfirm that accepts Risks. Only the code unconfirmed has it.
+	Confirm string `json:"confirm,omitempty" doc:"For the code unconfirmed: the value of the query parameter confirm that accepts these risks"`
 }
 
 // Mistake is one error in a request. For a tree file it has a line and a column.
@@ -63,5 +74,5 @@ func (p *Problem) ContentType(string) string { return "application/problem+json"
 // Idempotency-Key. Only answers from the replicated state are final, because it knows what it has done
 // for a key. All other errors occur before the state is reached, and describe only one attempt.
 func (p *Problem) Settles() bool {
-	return p.Code == "" || p.Code == CodeNotFound || p.Code == CodeRefused || p.Code == CodeConflict
+	return p.Code == "" || p.Code == CodeNotFound || p.Code == CodeRefused || p.Code == CodeUnconfirmed || p.Code == CodeConflict
 }

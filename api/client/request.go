@@ -96,7 +96,7 @@ func (c *Client) sendWithoutTimeout(ctx context.Context, r request) (*http.Respo
 		if r.isWrite() && sent.Load() > 1 && !p.Settles() {
 			p = resentProblem()
 		}
-		return nil, p
+		return nil, errorFromProblem(p)
 	}
 	return res, nil
 }
@@ -134,11 +134,14 @@ func (c *Client) sendToAnyNode(ctx context.Context, r request, sent *atomic.Int3
 
 // newHTTPRequest builds the HTTP request for r, for the node with the URL base.
 func (c *Client) newHTTPRequest(ctx context.Context, base string, r request) (*http.Request, error) {
+	if r.query == nil {
+		r.query = url.Values{}
+	}
 	if c.stale && r.read {
-		if r.query == nil {
-			r.query = url.Values{}
-		}
 		r.query.Set("stale", "true")
+	}
+	if c.confirmation != "" && r.isWrite() {
+		r.query.Set(apitype.ParamConfirm, c.confirmation)
 	}
 	target := base + r.path
 	if len(r.query) > 0 {

@@ -90,3 +90,8 @@ func (c *Client) ImportVolume(ctx context.Context, name string, archive io.Reade
 func (c *Client) LeaveAndLose(ctx context.Context, node string, volumes []string) (apitype.Done, error) {
 	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", apitype.Leave{Lose: volumes})
 }
+
+// LeaveStolen is like LeaveAndLose for a node that others may control. It leaves even if it reports stranded copies.
+func (c *Client) LeaveStolen(ctx context.Context, node string, volumes []string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", apitype.Leave{Lose: volumes, Stolen: true})
+}

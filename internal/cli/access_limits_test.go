@@ -175,7 +175,7 @@ func TestTreeFileThatPublishesADatabaseGetsAWarning(t *testing.T) {
 	t.Parallel()
 	const file = "name: shop\nchildren: [{id: db, image: 'postgres:16', ports: {sql: {listen: 5432, publish: 15432}}}]"
 	r := runBinary(t, t.TempDir(), file, "validate", "-")
-	if r.code != 0 || !regexp.MustCompile("port 15432 of the database shop/db will be published.* remove `publish` from its port sql\n").MatchString(r.err) {
+	if r.code != 0 || !regexp.MustCompile("port 15432 of db becomes published.* remove `publish` from its port sql,").MatchString(r.err) {
 		t.Errorf("%+v", r)
 	}
 	if r := runBinary(t, t.TempDir(), strings.Replace(file, ", publish: 15432", "", 1), "validate", "-"); r.code != 0 || strings.Contains(r.err, "published") {
@@ -212,7 +212,7 @@ func TestAdviceForAnExpiredLogin(t *testing.T) {
 func TestTreeFileThatRunsADatabaseGetsAWarning(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
-		"run: 'redis-server --port $(PORT)', ports: {db: {at: 6400, publish: 16400}}": "port 16400 of the database shop/db will be published",
+		"run: 'redis-server --port $(PORT)', ports: {db: {at: 6400, publish: 16400}}": "port 16400 of db becomes published",
 		"image: 'redis:7', network: host":                                             "remove `network: host`",
 	} {
 		r := runBinary(t, t.TempDir(), "name: shop\nchildren: [{id: db, "+keys+"}]", "validate", "-")

@@ -23,7 +23,7 @@ func TestGuideDoesNotOverwriteTheRecoveryCode(t *testing.T) {
 	}
 }
 
-func TestRepairWarnsWithoutASavedImage(t *testing.T) {
+func TestRepairWithoutASavedImageNeedsYes(t *testing.T) {
 	for refusal, want := range map[string]string{
 		"": "",
 		`{"code": "refused", "detail": "there is no room"}`: "there is no room",
@@ -40,7 +40,10 @@ func TestRepairWarnsWithoutASavedImage(t *testing.T) {
 				fmt.Fprint(w, `{"message": "Checked"}`)
 			}
 		})
-		r := runBinary(t, ".", "", "volumes", "repair", "shop/data", "--api", server.URL)
+		if r := runBinary(t, ".", "", "volumes", "repair", "shop/data", "--api", server.URL); (r.code != 0) != (want != "") {
+			t.Errorf("without --yes, got %+v", r)
+		}
+		r := runBinary(t, ".", "", "volumes", "repair", "shop/data", "--api", server.URL, "--yes")
 		server.Close()
 		if r.code != 0 || !strings.Contains(r.out, "Checked") || !strings.Contains(r.err, want) || strings.Contains(r.err, "warning") != (want != "") {
 			t.Errorf("got %+v, want the warning %q", r, want)

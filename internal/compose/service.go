@@ -59,6 +59,7 @@ type Variable struct {
 // EnvFile is an entry of env_file.
 type EnvFile struct {
 	Path       string // absolute
+	Name       string // relative to the project
 	IsOptional bool
 	// IsRaw is true if quotes and dollar signs in the file have no special meaning.
 	IsRaw bool
@@ -144,6 +145,7 @@ func (s *scope) readEnvFiles(list *Value, environment []Variable) (files []EnvFi
 	overrides := composeenv.FirstOf(s.lookUp, composeenv.FromMap(own))
 	for _, v := range list.asList() {
 		f := EnvFile{Path: v.absPath(v.scalarOrKey("path").Text), IsOptional: isFalse(v.Get("required").Text), IsRaw: v.Get("format").Text == "raw"}
+		f.Name = s.relativePath(f.Path)
 		if f.IsRaw {
 			f.Entries, f.Err = s.parseRawEnvFile(f.Path)
 		} else {

@@ -2,6 +2,8 @@ package compose
 
 import (
 	"maps"
+	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +15,32 @@ import (
 
 // EnvFilePrefix distinguishes an entry of an env_file from a variable of the project with the same name.
 const EnvFilePrefix = "env_file."
+
+// EnvFileRecordPrefix begins the result of EnvFile.Record.
+const EnvFileRecordPrefix = "env_file/"
+
+// Record returns the word that stands for the file in ListSetVariables.
+func (f EnvFile) Record() string { return EnvFileRecordPrefix + url.PathEscape(f.Name) }
+
+// HasValues reports whether the file gives a value to any variable.
+func (f EnvFile) HasValues() bool {
+	return slices.ContainsFunc(f.Entries, func(e composeenv.Entry) bool { return e.Value != "" })
+}
+
+// NamesVariable reports whether a service still mentions a variable that has no value: in an env file, in its environment, or in a
+// text that a shell in the container expands.
+func (s *Service) NamesVariable(name string) bool {
+	hasEntry := func(f EnvFile) bool {
+		return slices.ContainsFunc(f.Entries, func(e composeenv.Entry) bool { return e.Name == name })
+	}
+	reference := regexp.MustCompile(`\$\{?` + regexp.QuoteMeta(name) + `\b`)
+	for v := range s.Settings.All() {
+		if reference.MatchString(v.Text) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.EnvFiles, hasEntry) || slices.Contains(s.ListEmptyVariables(), name)
+}
 
 // noteUse records that the project has used a variable, and reports whether it has a value.
 func (l *loader) noteUse(name, value string) (hasValue bool) {
@@ -63,14 +91,14 @@ func (s *scope) noteInheritedVariables(service *Service) {
 }
 
 // ListSetVariables returns the names of the variables for which the project has used a value, sorted. The entries of the
-// services' env files have EnvFilePrefix.
+// services' env files have EnvFilePrefix, and each of those files adds its Record.
 func (p *Project) ListSetVariables() []string {
 	names := maps.Clone(p.setVariables)
 	for _, s := range p.Services {
 		for _, f := range s.EnvFiles {
 			for _, e := range f.Entries {
 				if s.IsEnabled && e.Value != "" {
-					names[EnvFilePrefix+e.Name] = true
+					names[EnvFilePrefix+e.Name], names[f.Record()] = true, true
 				}
 			}
 		}

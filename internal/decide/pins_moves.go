@@ -56,12 +56,12 @@ func CheckMove(v fsm.View, path, to string) error {
 	return checkMoveToUntrustedNode(v, path, to)
 }
 
-// DescribeFilesLeftByMove warns that a move of path to a node leaves files behind. It returns "" if the move affects no child
-// with move_after: never.
-func DescribeFilesLeftByMove(v fsm.View, path, to string) string {
+// DescribeFilesLeftByMove says which files a move of path to a node leaves behind, and what to do about it. Both are empty if the
+// move affects no child with move_after: never.
+func DescribeFilesLeftByMove(v fsm.View, path, to string) (change, remedy string) {
 	target, err := v.Node(to)
 	if err != nil {
-		return ""
+		return "", ""
 	}
 	var children, nodes []string
 	advice := ""
@@ -75,15 +75,16 @@ func DescribeFilesLeftByMove(v fsm.View, path, to string) string {
 		}
 		children, nodes = append(children, c.Pool()), append(nodes, from)
 		if p := (pinCheck{v: v, next: c.Spec()}); c.Spec().IsPinned() && !p.isNamed(target.ID) {
-			advice = " Also write " + target.Name + " into nodes in the tree file."
+			advice = ", and write " + target.Name + " into nodes in the tree file"
 		}
 	}
 	if len(children) == 0 {
-		return ""
+		return "", ""
 	}
 	slices.Sort(nodes)
-	const format = "With move_after: never, %s may have data outside volumes. Files on %s do not move, so copy them to %s yourself.%s"
-	return fmt.Sprintf(format, textutil.AndList(slices.Compact(children)), textutil.AndList(slices.Compact(nodes)), target.Name, advice)
+	from := textutil.AndList(slices.Compact(nodes))
+	return fmt.Sprintf("%s has move_after: never, so it may have data outside volumes, and its files on %s do not move to %s",
+		textutil.AndList(slices.Compact(children)), from, target.Name), "first copy them to " + target.Name + " yourself" + advice
 }
 
 // describeReplacedMachine says why a child waits if another machine has taken the name of the node on which it must stay, and

@@ -40,12 +40,12 @@ func (l *comparer) addLostSites() {
 
 // opensPorts reports whether a worker begins to publish a port, or leaves its own network. now is nil if it is removed.
 func opensPorts(old, now *tree.ChildSpec) bool {
-	isNew := func(port tree.Port) bool { return port.Publish != 0 && !PublishesPort(old, port) }
+	isNew := func(port tree.Port) bool { return port.Publish != 0 && !publishesPort(old, port) }
 	return now != nil && (slices.ContainsFunc(now.Program.Ports, isNew) || old.Program.HasOwnNetwork() && !now.Program.HasOwnNetwork())
 }
 
-// PublishesPort reports whether a worker, which may be nil, publishes the same number and protocol as port.
-func PublishesPort(c *tree.ChildSpec, port tree.Port) bool {
+// publishesPort reports whether a worker, which may be nil, publishes the same number and protocol as port.
+func publishesPort(c *tree.ChildSpec, port tree.Port) bool {
 	return c != nil && slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return p.Publish == port.Publish && p.Protocol == port.Protocol })
 }
 
@@ -58,9 +58,9 @@ func (l *comparer) addLostAddress(old site.Route, after []site.Route) {
 	answers := func(r site.Route) bool { return r.HasPath(old.Path) && (r.Secure || !old.Secure) }
 	switch ofHost := site.ListRoutesOfHost(after, old.Host); {
 	case len(ofHost) == 0:
-		l.risks.AddMild("the host name "+old.Host+" is no longer served", remedy)
+		l.risks.AddMild(AddressLost, "the host name "+old.Host+" is no longer served", remedy)
 	case !slices.ContainsFunc(ofHost, answers):
-		l.risks.AddMild(old.URL.String()+" is no longer served", remedy)
+		l.risks.AddMild(AddressLost, old.URL.String()+" is no longer served", remedy)
 	}
 }
 
@@ -78,7 +78,7 @@ func (l *comparer) addClosedPorts(names []string) {
 			}
 			servesURLs := (port.Publish == 80 || port.Publish == 443) && hasURL
 			if port.Publish != 0 && !slices.ContainsFunc(published, isSame) && !servesURLs {
-				l.risks.AddMild(fmt.Sprintf("port %d of %s is no longer published", port.Publish, name), l.advice.AdvisePublishing(port))
+				l.risks.AddMild(AddressLost, fmt.Sprintf("port %d of %s is no longer published", port.Publish, name), l.advice.AdvisePublishing(port))
 			}
 		}
 	}
@@ -89,11 +89,14 @@ func (l *comparer) addLostRestrictions(u site.URL, old, now site.Route) {
 		return
 	}
 	if limitsAddresses(old) && !limitsAddresses(now) {
-		l.risks.AddHarmful(u.Key()+" loses its list of allowed addresses",
+		l.risks.AddHarmful(URLOpened, u.Key()+" loses its list of allowed addresses",
 			l.adviseRouteSetting(now, `allow: ["`+strings.Join(old.Allow, `", "`)+`"]`))
 	}
 	if old.BasicAuth != "" && now.BasicAuth == "" {
-		l.risks.AddHarmful(u.Key()+" loses its password", l.adviseRouteSetting(now, "basic_auth: "+old.BasicAuth))
+		l.risks.AddHarmful(URLOpened, u.Key()+" loses its password", l.adviseRouteSetting(now, "basic_auth: "+old.BasicAuth))
+	}
+	if old.BasicAuth != "" && now.BasicAuth != "" && old.Secure && !now.Secure {
+		l.risks.AddHarmful(URLOpened, "the passwords for "+u.Key()+" begin to travel unencrypted", "keep https:// in its url")
 	}
 }
 

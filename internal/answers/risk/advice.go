@@ -16,6 +16,12 @@ type Advisor interface {
 	AdvisePortSetting(worker, port, setting string) string
 	// AdvisePublishing says how to keep a port published.
 	AdvisePublishing(port tree.Port) string
+	// AdviseClosing says how a port of a worker stays closed to other machines.
+	AdviseClosing(worker *tree.ChildSpec, port tree.Port) string
+	// AdviseOwnNetwork says how a container keeps a network of its own.
+	AdviseOwnNetwork() string
+	// AdviseUser says where to name the user of a worker.
+	AdviseUser(worker, user string) string
 	// AdviseMounting says how to use a volume that no worker lists.
 	AdviseMounting(volume string) string
 	// AdviseUncovering says how to remove a mount on top of a volume.
@@ -45,6 +51,21 @@ func (TreeFileAdvisor) AdvisePortSetting(worker, port, setting string) string {
 // AdvisePublishing implements Advisor.
 func (TreeFileAdvisor) AdvisePublishing(port tree.Port) string {
 	return fmt.Sprintf("keep `publish: %d` in its port %s", port.Publish, port.Name)
+}
+
+// AdviseClosing implements Advisor.
+func (TreeFileAdvisor) AdviseClosing(_ *tree.ChildSpec, port tree.Port) string {
+	return "remove `publish` from its port " + port.Name + ", which the cluster's programs reach without that"
+}
+
+// AdviseOwnNetwork implements Advisor.
+func (TreeFileAdvisor) AdviseOwnNetwork() string {
+	return "remove `network: host`, or let it listen only on 127.0.0.1"
+}
+
+// AdviseUser implements Advisor.
+func (a TreeFileAdvisor) AdviseUser(worker, user string) string {
+	return a.AdviseSetting(worker, "user: "+user)
 }
 
 // AdviseMounting implements Advisor.

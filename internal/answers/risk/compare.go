@@ -17,6 +17,8 @@ type Comparison struct {
 	Volumes []string
 	// LostPorts is as in apitype.Plan.
 	LostPorts map[string][]string
+	// IsCompose is set for a Compose project. Its file is often written for a laptop, so more of what it opens is a risk.
+	IsCompose bool
 }
 
 // HasVolume reports whether the tree's volume of this name exists, for any instance.
@@ -31,14 +33,15 @@ func Compare(c Comparison, advice Advisor) List {
 	names := slices.Sorted(maps.Keys(l.before))
 	for _, name := range names {
 		if l.after[name] == nil {
-			l.risks.AddMild(advice.DescribeRemoval(name))
+			change, remedy := advice.DescribeRemoval(name)
+			l.risks.addMildAbout(ChildRemoved, name, change, remedy)
 		}
 	}
 	l.addLostCopies(names)
 	l.addUnusedVolumes()
 	l.addLostSites()
 	for _, port := range slices.Sorted(maps.Keys(c.LostPorts)) {
-		l.risks.AddMild("the port "+port+" goes away, but is used by "+textutil.AndList(c.LostPorts[port]),
+		l.risks.AddMild(AddressLost, "the port "+port+" goes away, but is used by "+textutil.AndList(c.LostPorts[port]),
 			"keep the port and its name, or first change `uses` or `hosts` in the other tree")
 	}
 	l.addClosedPorts(names)
@@ -46,8 +49,15 @@ func Compare(c Comparison, advice Advisor) List {
 		l.addUnreachableData(name)
 		l.addHiddenData(name)
 		l.addSplitVolumes(name)
+		l.addSeveralWriters(name)
+		l.addChangedWriter(name)
+		l.addLostPin(name)
+		l.addLostUser(name)
+		l.addOpenedPorts(name)
+		l.addSecretArguments(name)
 	}
 	l.addExpiringLogs()
+	l.addSmallerLogs()
 	l.addNewRetries()
 	return l.risks
 }
@@ -60,7 +70,9 @@ type comparer struct {
 	isAmbiguous map[string]bool
 	// before and after have the workers of Running and Next, by the result of nameWorker.
 	before, after map[string]*tree.ChildSpec
-	risks         List
+	// hasURL is set if either revision has a URL.
+	hasURL bool
+	risks  List
 }
 
 func newComparer(c Comparison, advice Advisor) *comparer {
@@ -72,6 +84,7 @@ func newComparer(c Comparison, advice Advisor) *comparer {
 			isSeen[w.ID] = true
 		})
 	}
+	l.hasURL = len(c.Running.Routes())+len(c.Next.Routes()) > 0
 	l.before, l.after = l.indexWorkers(c.Running), l.indexWorkers(c.Next)
 	return l
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/selfware/selfware/internal/model/repoaddress"
 	"github.com/selfware/selfware/internal/model/schedule"
 	"github.com/selfware/selfware/tree"
 )
@@ -24,7 +25,7 @@ func (l *comparer) addLostCopies(names []string) {
 		old := l.before[name]
 		for _, v := range old.Program.Volumes {
 			if old.Program.Mirror != 0 && !isMirrored[v.Name] && l.HasVolume(v.Name) {
-				l.risks.AddHarmful("the volume "+v.Name+" loses its mirror",
+				l.risks.AddHarmful(MirrorLost, "the volume "+v.Name+" loses its mirror",
 					l.adviseProtecting(name, v.Name, fmt.Sprintf("mirror: %dMiB", old.Program.Mirror>>20)))
 			}
 		}
@@ -42,14 +43,23 @@ func (l *comparer) addLostCopies(names []string) {
 // addLostBackup does not quote the address of the repository, since it may have a password. now is nil if the backups end.
 func (l *comparer) addLostBackup(worker, volume string, old, now *tree.Backup) {
 	what, stored := "the backups of the volume "+volume, "`selfware-node tree "+l.Next.Name+" --file`"
-	switch {
-	case now == nil:
-		l.risks.AddHarmful(what+" end", l.adviseProtecting(worker, volume, fmt.Sprintf("backup: {schedule: %q}", old.Schedule))+
+	if now == nil {
+		l.risks.AddHarmful(BackupLost, what+" end", l.adviseProtecting(worker, volume, fmt.Sprintf("backup: {schedule: %q}", old.Schedule))+
 			", with any further keys of backup from "+stored)
-	case old.To != "" && now.To == "":
-		l.risks.AddHarmful(what+" no longer go to a repository", "keep `to` and `env` in its backup, as in "+stored)
-	case old.Schedule != schedule.Manual && now.Schedule == schedule.Manual:
-		l.risks.AddHarmful(what+" no longer run by themselves", fmt.Sprintf("keep `schedule: %q` in its backup", old.Schedule))
+		return
+	}
+	switch {
+	case old.To == "":
+	case now.To == "":
+		l.risks.AddHarmful(BackupLost, what+" no longer go to a repository", "keep `to` and `env` in its backup, as in "+stored)
+	case !repoaddress.IsSameRepository(old.To, now.To):
+		l.risks.AddHarmful(BackupLost, what+" go to another repository, so the earlier snapshots are no longer listed", "keep `to` in its backup, as in "+stored)
+	case now.Keep > 0 && (old.Keep == 0 || now.Keep < old.Keep):
+		l.risks.AddHarmful(HistoryShortened, fmt.Sprintf("%s are kept for only %v, so the next backup deletes older snapshots", what, now.Keep),
+			"leave `keep` in its backup as it is in "+stored+"; `m` means minutes")
+	}
+	if old.Schedule != schedule.Manual && now.Schedule == schedule.Manual {
+		l.risks.AddHarmful(BackupLost, what+" no longer run by themselves", fmt.Sprintf("keep `schedule: %q` in its backup", old.Schedule))
 	}
 }
 

@@ -82,7 +82,7 @@ func (l *comparer) addUnreachableData(name string) {
 		was := before[target]
 		isPartOfOuter := was == before.findCoveredPlace(target)
 		if l.mayHaveData(was) && !isPartOfOuter && after.findPlace(target) != was {
-			l.risks.AddHarmful(fmt.Sprintf("%s no longer has %v at %s, so it cannot read that data there", name, was, target),
+			l.risks.AddHarmful(DataUnreachable, fmt.Sprintf("%s no longer has %v at %s, so it cannot read that data there", name, was, target),
 				"keep that mount in the volumes of "+name)
 		}
 	}
@@ -100,10 +100,10 @@ func (l *comparer) addLostVolumes(name string, old, now *tree.Program) {
 		switch {
 		case !l.HasVolume(v.Name):
 		case i < 0:
-			l.risks.AddHarmful(name+" no longer has the volume "+v.Name+", so it cannot read that data",
+			l.risks.AddHarmful(DataUnreachable, name+" no longer has the volume "+v.Name+", so it cannot read that data",
 				"keep `"+v.Name+"` in the volumes of "+name)
 		case isInFiles && now.Volumes[i].Path != v.Path:
-			l.risks.AddHarmful(name+" no longer has the volume "+v.Name+" at "+v.Path+", so it cannot read that data there",
+			l.risks.AddHarmful(DataUnreachable, name+" no longer has the volume "+v.Name+" at "+v.Path+", so it cannot read that data there",
 				"keep that path in the volumes of "+name)
 		}
 	}
@@ -120,7 +120,7 @@ func (l *comparer) addHiddenData(name string) {
 		}
 		isShipped := slices.ContainsFunc(now.Program.Container.Mounts, func(m tree.Mount) bool { return m.Path == target })
 		if hidden == before.findPlace(target) || isShipped && hidden.volume != "" && !l.isCoveredAlready(hidden) {
-			l.risks.AddHarmful(fmt.Sprintf("a new mount at %s of %s hides what %v has there", target, name, hidden), l.advice.AdviseUncovering())
+			l.risks.AddHarmful(DataUnreachable, fmt.Sprintf("a new mount at %s of %s hides what %v has there", target, name, hidden), l.advice.AdviseUncovering())
 		}
 	}
 }
@@ -153,7 +153,7 @@ func (l *comparer) addUnusedVolumes() {
 		name, isOfTree := strings.CutPrefix(fullName, l.Next.Name+"/")
 		name, _, _ = strings.Cut(name, "/")
 		if isOfTree && !slices.Contains(used, name) && (len(l.before) == 0 || slices.Contains(ofRemoved, name)) {
-			l.risks.AddHarmful("the data in the volume "+name+" is left unused, while "+textutil.AndList(created)+" will start empty",
+			l.risks.AddHarmful(VolumeUnused, "the data in the volume "+name+" is left unused, while "+textutil.AndList(created)+" will start empty",
 				l.advice.AdviseMounting(name))
 		}
 	}
@@ -180,14 +180,14 @@ func (l *comparer) addSplitVolumes(name string) {
 		}
 		switch before, after := countVolumes(old, v.Name), countVolumes(now, v.Name); {
 		case before > 0 && now.IsNamedPool() && !old.IsNamedPool() && !v.Shared && l.HasVolume(v.Name):
-			l.risks.AddHarmful(fmt.Sprintf("each name in %s gets an empty volume of its own, and none has the data of the volume %s", name, v.Name),
+			l.risks.AddHarmful(VolumeSplit, fmt.Sprintf("each name in %s gets an empty volume of its own, and none has the data of the volume %s", name, v.Name),
 				"keep "+name+" as it is, and give the named pool another id and another volume")
 		case before == after || before == 0 || !l.HasVolume(v.Name):
 		case before == 1:
-			l.risks.AddHarmful(fmt.Sprintf("each replica of %s gets a volume of its own, and only the first has the data of the volume %s",
+			l.risks.AddHarmful(VolumeSplit, fmt.Sprintf("each replica of %s gets a volume of its own, and only the first has the data of the volume %s",
 				name, v.Name), l.advice.AdviseOneVolume(name, now.Program, v))
 		case after < before && (after == 1 || old.Replicas > 0 && now.Replicas > 0):
-			l.risks.AddHarmful(fmt.Sprintf("%s no longer uses all of the volumes %s, of which each replica has one", name, v.Name),
+			l.risks.AddHarmful(VolumeSplit, fmt.Sprintf("%s no longer uses all of the volumes %s, of which each replica has one", name, v.Name),
 				"keep its replicas, and do not share that volume")
 		}
 	}

@@ -1,11 +1,13 @@
 package risk
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/logstream"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -29,8 +31,28 @@ func (l *comparer) addExpiringLogs() {
 			change, setting = "expire earlier", fmt.Sprintf("log: {max_age: %gh}", age.Hours())
 		}
 		names := byOldAge[age]
-		l.risks.AddHarmful("the logs of "+listSomeNames(names)+" "+change+", so old logs are deleted", l.advice.AdviseSetting(nameOneOrEach(names), setting))
+		l.risks.AddHarmful(HistoryShortened, "the logs of "+listSomeNames(names)+" "+change+", so old logs are deleted", l.advice.AdviseSetting(nameOneOrEach(names), setting))
 	}
+}
+
+// addSmallerLogs lists the workers of whose logs the node keeps fewer bytes than before.
+func (l *comparer) addSmallerLogs() {
+	for _, name := range slices.Sorted(maps.Keys(l.before)) {
+		if l.after[name] == nil {
+			continue
+		}
+		oldFiles, oldSize := logLimitsOf(l.before[name])
+		files, size := logLimitsOf(l.after[name])
+		if files < oldFiles || int64(files+1)*size < int64(oldFiles+1)*oldSize {
+			l.risks.AddHarmful(HistoryShortened, "the node keeps less of the logs of "+name+", so old logs are deleted",
+				l.advice.AdviseSetting(name, fmt.Sprintf("log: {keep: %d, max_size: %dKiB}", oldFiles, oldSize>>10)))
+		}
+	}
+}
+
+func logLimitsOf(w *tree.ChildSpec) (rotatedFiles int, fileSize int64) {
+	log := cmp.Or(w.Program.Log, &tree.Log{})
+	return cmp.Or(log.Keep, logstream.DefaultKeep), cmp.Or(log.MaxSize, logstream.DefaultFileSize)
 }
 
 func logAgeOf(w *tree.ChildSpec) time.Duration {
@@ -50,7 +72,7 @@ func (l *comparer) addNewRetries() {
 		}
 	}
 	if len(names) > 0 {
-		l.risks.AddHarmful("a failure of "+listSomeNames(names)+" is retried without end, instead of stopping the tree or its supervisor for good",
+		l.risks.AddHarmful(Retried, "a failure of "+listSomeNames(names)+" is retried without end, instead of stopping the tree or its supervisor for good",
 			"keep each `on_exhausted` that `selfware-node tree --file "+l.Running.Name+"` prints")
 	}
 }

@@ -2,9 +2,16 @@ package risk
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
+
+// This file finds the volumes that would be served empty, although another cluster has left backups of them.
 
 // ServesData reports whether anybody works with the volumes of a tree: it has a URL, a published port, or a worker whose
 // volumes have no backup. A tree without these is how a new cluster learns of the repositories that it restores from.
@@ -28,4 +35,29 @@ func ListNewlyServedVolumes(c Comparison) (names []string) {
 	}
 	slices.Sort(names)
 	return names
+}
+
+// ListEmptyVolumes returns the risk of serving new volumes of a tree, if a search has found backups of one of them. A repository
+// that cannot be read may have such backups. The remedy offers no backup, because this cluster may have made newer ones.
+func ListEmptyVolumes(treeName string, newlyServed []string, found apitype.Backups) (risks List) {
+	withBackups := slices.DeleteFunc(slices.Clone(newlyServed), func(name string) bool {
+		return !slices.ContainsFunc(found.Backups, func(b apitype.Backup) bool { return paths.IsWithin(b.Volume, name) })
+	})
+	switch {
+	case len(withBackups) > 0:
+		risks.AddHarmfulAbout(EmptyVolumes, "", textutil.AndList(withBackups)+" would start empty, but the repository has backups from another cluster",
+			"first apply only the children that have `backup`, without URLs and published ports (in a Compose file, give the other services "+
+				"`profiles: [later]`); then run `"+cmdline.Format("volumes backups")+"`, give the name of a backup to `"+
+				cmdline.Format("volumes restore")+"`, and apply this file again")
+	case len(found.Faults) > 0:
+		risks.AddHarmfulAbout(EmptyVolumes, "", "it is not known whether a new volume has earlier backups: "+strings.Join(found.Faults, "; "),
+			"check the repository's address and password, and apply this file again")
+	}
+	return risks.InTree(treeName)
+}
+
+// AreEmptyVolumesConfirmed reports whether a confirmation accepts whatever ListEmptyVolumes returns for a tree. The search can then
+// be left out.
+func AreEmptyVolumesConfirmed(treeName, confirmation string) bool {
+	return ListEmptyVolumes(treeName, nil, apitype.Backups{Faults: []string{""}})[0].IsConfirmedBy(confirmation)
 }

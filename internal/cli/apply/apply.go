@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -124,7 +125,7 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	}
 	request.deployed = fetchDeployedTrees(c.Context, cl, request.names)
 	review := &riskReview{c: c, cl: cl, files: request.files}
-	request.approve = review.approveDeploy
+	request.approve, request.consent = review.approveDeploy, review.askAbout(request.names)
 	return request.submitAndWait(c, cl)
 }
 
@@ -135,6 +136,7 @@ type applyRequest struct {
 	message   string
 	stableFor time.Duration
 	deployed  deployedTrees
+	consent   *consent.Consent
 	// approve is called before the upload and again after it. It returns the tag that the tree must have, or "".
 	approve func(*upload.Deploy) (tag string, err error)
 	// beforeSearch, if set, is called after the upload, before the repositories of new volumes are asked for earlier backups.
@@ -181,11 +183,12 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 				return err
 			}
 		}
-		if len(names) > 1 {
-			done, err = noteNoneChanged(cl.WithMessage(message).ApplyAll(c.Context, texts))
-		} else {
-			done, err = cl.WithMessage(message).If(tag).Apply(c.Context, names[0], texts[0], "")
-		}
+		done, err = r.consent.Send(cl.WithMessage(message), func(cl *client.Client) (apitype.Done, error) {
+			if len(names) > 1 {
+				return noteNoneChanged(cl.ApplyAll(c.Context, texts))
+			}
+			return cl.If(tag).Apply(c.Context, names[0], texts[0], "")
+		})
 		return err
 	})
 	if err != nil {
@@ -214,7 +217,7 @@ func (r applyRequest) fetchMigrations(c *cli.Context, cl *client.Client) ([]stri
 	return await.FetchMigrations(c.Context, cl, treefile.ParseAll(treefile.ListTexts(r.files)))
 }
 
-// checkNewVolumes calls confirmEmptyVolumes, unless the plans say that the cluster will refuse the deploy anyway.
+// checkNewVolumes asks about volumes that would start empty, unless the plans say that the cluster will refuse the deploy anyway.
 func (r applyRequest) checkNewVolumes(c *cli.Context, cl *client.Client, texts []string, plans []apitype.Plan) error {
 	if slices.ContainsFunc(plans, func(p apitype.Plan) bool { return p.Refusal != "" }) {
 		return nil
@@ -224,14 +227,21 @@ func (r applyRequest) checkNewVolumes(c *cli.Context, cl *client.Client, texts [
 			return err
 		}
 	}
-	return confirmEmptyVolumes(c, cl, texts)
+	if c.Bool("yes") && !c.Bool("safe") {
+		return nil
+	}
+	risks, err := searchEmptyVolumes(c, cl, texts)
+	if err != nil {
+		return err
+	}
+	return r.consent.Ask(risks)
 }
 
 // formatAnswer returns the answer to the apply of files, without the advice that earlier deploys have given.
 func (r applyRequest) formatAnswer(done apitype.Done, files []tree.Spec, repeatedPauses []applynote.Note) string {
 	return applynote.EditMessage(done.Message, done.CodedNotes, func(n applynote.Note) string {
 		isRepeated := slices.Contains(repeatedPauses, n) || n.Code == applynote.NoBackup && r.deployed.repeatsBackupAdvice(files)
-		if isRepeated || isReplacedByRisk(n) {
+		if isRepeated {
 			return ""
 		}
 		return formatNote(n, r.isCompose)

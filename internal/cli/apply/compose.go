@@ -120,7 +120,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *treefile.ComposeInput, 
 	defer d.finishBuild()
 	request.names, request.files = []string{d.Tree.Name}, d.files
 	request.deployed = fetchDeployedTrees(c.Context, cl, request.names)
-	request.approve = d.approveDeploy
+	request.approve, request.consent = d.approveDeploy, d.review.askAbout(request.names)
 	request.beforeSearch = d.updateBackupSecrets
 	request.beforeSubmit = d.updateSecrets
 	request.afterSubmit = d.startFinishedServers

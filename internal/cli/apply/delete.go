@@ -2,11 +2,8 @@ package apply
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"path"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,12 +11,14 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/dependency"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -68,17 +67,18 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	if c.Bool("purge") {
 		return purgeTrees(c, cl, names)
 	}
-	if err := confirmDelete(c, cl, names); err != nil {
+	user := consent.New(c, "Continue?")
+	if err := confirmDelete(c, cl, user, names); err != nil {
 		return err
 	}
 	if !c.Bool("wait") {
-		return submitDeleteAndPrint(c, cl, names)
+		return submitDeleteAndPrint(c, cl, user, names)
 	}
 	exits, err := await.NewExitCheckForDelete(c.Context, cl, names)
 	if err != nil {
 		return err
 	}
-	if err := submitDeleteAndPrint(c, cl, names); err != nil {
+	if err := submitDeleteAndPrint(c, cl, user, names); err != nil {
 		return err
 	}
 	if err := waitUntilTreesDeleted(c, cl, names); err != nil {
@@ -87,19 +87,21 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	return exits.ConfirmExits(c.Context, "the delete")
 }
 
-func submitDeleteAndPrint(c *cli.Context, cl *client.Client, names []string) error {
-	done, err := submitDelete(c, cl, names)
+func submitDeleteAndPrint(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) error {
+	done, err := submitDelete(c, cl, user, names)
 	if err == nil {
 		fmt.Fprintln(c.App.Writer, done.Message)
 	}
 	return err
 }
 
-func submitDelete(c *cli.Context, cl *client.Client, names []string) (apitype.Done, error) {
-	if len(names) > 1 {
-		return noteNoneChanged(cl.DeleteAll(c.Context, names))
-	}
-	return cl.If(c.String("if-match")).Delete(c.Context, names[0])
+func submitDelete(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) (apitype.Done, error) {
+	return user.Send(cl, func(cl *client.Client) (apitype.Done, error) {
+		if len(names) > 1 {
+			return noteNoneChanged(cl.DeleteAll(c.Context, names))
+		}
+		return cl.If(c.String("if-match")).Delete(c.Context, names[0])
+	})
 }
 
 // waitUntilTreesDeleted waits until the trees are gone, for at most --timeout. If a worker waits for its clients, that time
@@ -142,28 +144,24 @@ func adviseRemoval(ctx context.Context, cl *client.Client, child string) string 
 	return "to remove the child, take it out of the tree file and apply the file"
 }
 
-// warnOfDeletedNames returns a line for each named pool of a tree that has names.
-func warnOfDeletedNames(t apitype.TreeStatus) (lines string) {
+// listDeletedNames returns the risks of deleting a tree, so that they can be part of the command's own question.
+func listDeletedNames(t apitype.TreeStatus) risk.List {
 	counts := make(map[string]int)
 	for _, ch := range t.Children {
 		if ch.Named {
 			counts[path.Dir(ch.Path)]++
 		}
 	}
-	for _, pool := range slices.Sorted(maps.Keys(counts)) {
-		lines += show.Clean(fmt.Sprintf("%s loses its %s, which the next apply does not bring back. Save the list first with `%s`.",
-			pool, textutil.Count(counts[pool], "name", "names"), cmdline.Format("instances list", pool))) + "\n"
-	}
-	return lines
+	return risk.ListDeletedNames(t.Name, counts)
 }
 
 // confirmDelete tells a person what will stop, and asks for confirmation. A script needs --yes only if names would be lost.
-func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
+func confirmDelete(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) error {
 	if c.Bool("yes") {
 		return nil
 	}
-	isScript := !console.ShouldPrompt(c)
-	running, warnings := 0, ""
+	isScript, running := !console.ShouldPrompt(c), 0
+	var risks risk.List
 	for _, name := range names {
 		t, err := cl.Tree(c.Context, name)
 		if isScript && connect.IsNotFound(err) {
@@ -172,20 +170,19 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 		if err != nil {
 			return err
 		}
-		warnings += warnOfDeletedNames(t)
+		risks = append(risks, listDeletedNames(t)...)
 		for _, ch := range t.Children {
 			if await.IsRunningWorker(ch) {
 				running++
 			}
 		}
 	}
-	if isScript && warnings != "" {
-		return errors.New(warnings + "nothing was changed; add --yes to delete the names too")
-	}
 	if isScript {
-		return nil
+		return user.Ask(risks)
 	}
-	return console.Confirm(c, warnings+fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
+	user.Accept(risks)
+	question := fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children"))
+	return console.Confirm(c, strings.Join(append(formatRisks(risks), question), "\n"))
 }
 
 // waitUntilTreeDeleted waits until a tree that is being deleted is gone. timeout is the limit that ctx has.

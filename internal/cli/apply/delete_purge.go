@@ -13,9 +13,11 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
@@ -40,12 +42,12 @@ func (d treeData) covers(other treeData) bool {
 func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 	var existing []string
 	var notFound error
-	var warnings string
+	var risks risk.List
 	for _, name := range names {
 		switch t, err := cl.Tree(c.Context, name); {
 		case err == nil:
 			existing = append(existing, name)
-			warnings += warnOfDeletedNames(t)
+			risks = append(risks, listDeletedNames(t)...)
 		case connect.IsNotFound(err) && !c.IsSet("if-match"):
 			notFound = err
 		default:
@@ -64,7 +66,9 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 		listOutput = c.App.Writer
 	}
 	printPurgeList(listOutput, names, existing, listed)
-	fmt.Fprint(listOutput, warnings)
+	for _, r := range risks {
+		fmt.Fprintln(listOutput, consent.Format(r))
+	}
 	volumes.WarnOfLostHomes(c, cl, listVolumeNames(listed)...)
 	if err := console.Confirm(c, "Continue?"); err != nil {
 		return err
@@ -73,7 +77,9 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 	if err != nil {
 		return err
 	}
-	if err := deleteUnlessGone(c, cl, existing); err != nil {
+	user := consent.New(c, "Continue?")
+	user.Accept(risks)
+	if err := deleteUnlessGone(c, cl, user, existing); err != nil {
 		return err
 	}
 	err = waitUntilTreesDeleted(c, cl, existing)
@@ -97,9 +103,9 @@ func listVolumeNames(data []treeData) (names []string) {
 }
 
 // deleteUnlessGone deletes trees. An earlier delete of any of them may end at any moment, as while the user reads the list.
-func deleteUnlessGone(c *cli.Context, cl *client.Client, names []string) error {
+func deleteUnlessGone(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) error {
 	for len(names) > 0 {
-		_, err := submitDelete(c, cl, names)
+		_, err := submitDelete(c, cl, user, names)
 		if err == nil || c.IsSet("if-match") {
 			return err
 		}

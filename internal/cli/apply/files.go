@@ -10,7 +10,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/cli/treefile"
@@ -91,7 +90,6 @@ func (r applyRequest) applyWithFiles(c *cli.Context, cl *client.Client, apply fu
 type treePlan struct {
 	apitype.Plan
 	Files []upload.Preview `json:"files,omitempty"`
-	Risks risk.List        `json:"risks,omitempty"`
 }
 
 // describeUploads returns the previews of a plan for people. The source of an image also names the architecture and the

@@ -1,9 +1,9 @@
 package apply
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -11,8 +11,8 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/answers/risk"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
-	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/model/applynote"
@@ -29,33 +29,49 @@ type riskReview struct {
 	cl      *client.Client
 	files   []upload.File
 	project *composeDeploy // nil for tree files
+	consent *consent.Consent
 	// accepted has the revisions against which the risks were accepted, in the order of files. It is nil until then.
 	accepted []tree.Spec
 	// tag is the tag that the tree must still have when the deploy is submitted, or "" for any.
 	tag string
 }
 
-// listRisks returns the risks of the tree next, which is one of the trees of deploy.
+// askAbout prepares the review of an apply. names has the tree of each file.
+func (r *riskReview) askAbout(names []string) *consent.Consent {
+	r.consent = consent.New(r.c, "Deploy "+strings.Join(names, ", ")+" with these changes?")
+	r.consent.Label = func(tree string) string { return r.files[max(0, slices.Index(names, tree))].Path }
+	return r.consent
+}
+
+// listRisks returns the risks of the tree next, which is one of the trees of deploy: those that this machine finds, and any others
+// in the leader's plan.
 func (r *riskReview) listRisks(deploy *upload.Deploy, running, next tree.Spec, plan apitype.Plan) (risks risk.List, err error) {
 	comparison := risk.Comparison{Running: running, Next: next, LostPorts: plan.LostPorts}
 	if comparison.Volumes, err = r.fetchVolumeNames(running, next); err != nil {
 		return nil, err
 	}
-	if r.project == nil {
-		risks = risk.Compare(comparison, risk.TreeFileAdvisor{})
-	} else if risks, err = r.project.listProjectRisks(deploy, comparison, plan); err != nil {
+	if risks, err = deploy.ListUserChanges(r.c.Context, comparison); err != nil { // it says more than Compare, so it comes first
 		return nil, err
+	}
+	if r.project == nil {
+		risks.Add(risk.Compare(comparison, risk.TreeFileAdvisor{})...)
+	} else {
+		ofProject, err := r.project.listProjectRisks(deploy, comparison, plan)
+		if err != nil {
+			return nil, err
+		}
+		risks.Add(ofProject...)
 	}
 	ofContent, err := deploy.ReviewFirstContent(r.c.Context, next.Name, running)
 	if err != nil {
 		return nil, err
 	}
-	risks = append(risks, ofContent...)
-	userChanges, err := deploy.ListUserChanges(r.c.Context, comparison)
-	if err != nil {
-		return nil, err
+	risks = append(risks, ofContent...).InTree(next.Name)
+	for _, ofLeader := range plan.Risks {
+		if r.project == nil || ofLeader.Code != string(risk.PortOpened) { // a plan does not know that a new tree is a Compose project
+			risks.Add(ofLeader)
+		}
 	}
-	risks = append(risks, userChanges...)
 	return risks, nil
 }
 
@@ -65,9 +81,13 @@ func (d *composeDeploy) listProjectRisks(deploy *upload.Deploy, c risk.Compariso
 	if err != nil {
 		return nil, err
 	}
+	others, err := d.fetchOtherProjects()
+	if err != nil {
+		return nil, err
+	}
 	c.Next = d.Tree // it still has the paths of this machine
 	risks := composedeploy.ListRisks(composedeploy.Comparison{
-		Comparison: c, Compose: d.Compose, Services: d.Services, RunningVariables: variables,
+		Comparison: c, Compose: d.Compose, Services: d.Services, RunningVariables: variables, Flags: d.Flags, OtherProjects: others,
 		ImageChoices: d.earlier.Choices, ChangedImages: deploy.ListChangedImages(),
 		IsRunningNewer: spec.ChangesFile(plan.Changes) && !reflect.DeepEqual(c.Running, d.Running),
 	})
@@ -84,6 +104,31 @@ func (d *composeDeploy) fetchRunningVariables(running tree.Spec) ([]string, erro
 		return nil, err
 	}
 	return revisions[0].Variables, nil
+}
+
+// fetchOtherProjects returns composedeploy.Comparison.OtherProjects.
+func (d *composeDeploy) fetchOtherProjects() (others []composedeploy.OtherProject, _ error) {
+	if len(d.Flags.EnvFiles) == 0 {
+		return nil, nil
+	}
+	trees, err := d.cl.Trees(d.c.Context)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range trees {
+		if !t.Compose || t.Name == d.Tree.Name {
+			continue
+		}
+		var other composedeploy.OtherProject
+		if other.Tree, err = treefile.FetchRunning(d.c.Context, d.cl, t.Name); err != nil {
+			return nil, err
+		}
+		if other.Variables, err = d.fetchRunningVariables(other.Tree); err != nil {
+			return nil, err
+		}
+		others = append(others, other)
+	}
+	return others, nil
 }
 
 // fetchVolumeNames returns the full names of the cluster's volumes, unless none of the trees has a volume.
@@ -131,17 +176,14 @@ func (r *riskReview) approveDeploy(deploy *upload.Deploy) (tag string, err error
 		r.tag = plans[0].Tag
 	}
 	var all risk.List
-	var names []string
 	for i := range next {
 		risks, err := r.listRisks(deploy, running[i], next[i], plans[i])
 		if err != nil {
 			return "", err
 		}
-		risks = r.chooseShownRisks(risks)
-		treefile.PrintWarnings(r.c, r.files[i].Path, formatRisks(risks))
-		all, names = append(all, risks...), append(names, next[i].Name)
+		all = append(all, r.chooseShownRisks(risks)...)
 	}
-	if err := confirmRisks(r.c, strings.Join(names, ", "), all); err != nil {
+	if err := r.consent.Ask(all); err != nil {
 		return "", err
 	}
 	r.accepted = running
@@ -179,54 +221,36 @@ func (r *riskReview) fetchPlans(deploy *upload.Deploy) ([]apitype.Plan, error) {
 
 func formatRisks(risks risk.List) (warnings []string) {
 	for _, r := range risks {
-		warnings = append(warnings, "warning: "+show.Clean(r.String()))
+		warnings = append(warnings, consent.Format(r))
 	}
 	return warnings
 }
 
-// confirmRisks returns an error if --safe or the user refuses the risks, which have been printed, or if a script lacks --yes.
-func confirmRisks(c *cli.Context, treeNames string, risks risk.List) error {
-	switch {
-	case len(risks) == 0:
-	case c.Bool("safe"):
-		return errors.New("--safe refuses the changes above, so nothing was applied; if you mean them, deploy once with --yes instead of --safe")
-	case console.ShouldPrompt(c):
-		return console.Confirm(c, "Deploy "+treeNames+" with these changes?")
-	case !c.Bool("yes") && len(risks.KeepHarmful()) > 0:
-		return errors.New("the changes above can lose data or open something, so nothing was applied; if you mean them, deploy once with --yes")
-	}
-	return nil
-}
-
-// completePlan adds the risks to the plan of the tree next, and adapts its notes. JSON keeps the notes that the risks replace.
+// completePlan adds the risks of this machine to the plan of the tree next, and adapts its notes.
 func (r *riskReview) completePlan(deploy *upload.Deploy, next tree.Spec, p *treePlan) error {
 	running, err := treefile.FetchRunning(r.c.Context, r.cl, next.Name)
 	if err != nil {
 		return err
 	}
-	if p.Risks, err = r.listRisks(deploy, running, next, p.Plan); err != nil {
+	risks, err := r.listRisks(deploy, running, next, p.Plan)
+	if err != nil {
 		return err
 	}
-	isJSON := r.c.Bool("json")
-	p.Notes = applynote.EditTexts(p.Notes, p.CodedNotes, func(n applynote.Note) string {
-		if isReplacedByRisk(n) && !isJSON {
-			return ""
-		}
-		return formatNote(n, r.project != nil)
-	})
-	if isJSON {
+	p.Risks = risks
+	p.Notes = applynote.EditTexts(p.Notes, p.CodedNotes, func(n applynote.Note) string { return formatNote(n, r.project != nil) })
+	if r.c.Bool("json") {
 		return nil
 	}
-	p.Notes = append(p.Notes, formatRisks(r.chooseShownRisks(p.Risks))...)
-	if len(p.Risks.KeepHarmful()) > 0 {
+	p.Notes = append(p.Notes, formatRisks(r.chooseShownRisks(risks))...)
+	if len(risks.KeepHarmful()) > 0 {
 		p.Notes = append(p.Notes, "a script needs --yes for this deploy")
 	}
 	return nil
 }
 
-// isReplacedByRisk reports whether a node's note says what a risk says too.
-func isReplacedByRisk(n applynote.Note) bool {
-	return n.Code == applynote.URLOpened || n.Code == applynote.BackupEnded
+// warnOfFirstDeploy prints what a valid file would open in a cluster that lacks its tree.
+func warnOfFirstDeploy(c *cli.Context, file string, risks risk.List) {
+	treefile.PrintWarnings(c, file, formatRisks(risks.KeepHarmful()))
 }
 
 func formatNote(n applynote.Note, isCompose bool) string {

@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -39,8 +40,9 @@ func RolloutCommand() *cli.Command {
 				"   Without --to, this rolls back the last update, whether it is in progress, has halted or has finished.\n"+
 					"   If workers have kept newer code in an automatic rollback, it gives them the older code too.\n"+
 					"   Otherwise, if the current revision is already a rollback, or the update to the previous revision never finished,\n"+
-					"   look up a revision with `rollout history` and give its number to --to.",
-				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `NUMBER`", DefaultText: "the revision before the last update"},
+					"   look up a revision with `rollout history` and give its number to --to.\n"+
+					"   If the rollback can lose data or opens something, a person is asked, and a script needs --yes.",
+				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `NUMBER`", DefaultText: "the revision before the last update"}, flags.Yes(),
 				flags.Wait("wait until the rollback is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()),
 			{
 				Name: "history", Usage: "list the recent revisions of a tree file, and what changed in each", ArgsUsage: "TREE",
@@ -72,12 +74,12 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 	if err != nil {
 		return err
 	}
-	var done apitype.Done
-	if version > 0 {
-		done, err = cl.RevertTo(c.Context, name, version)
-	} else {
-		done, err = cl.Rollout(c.Context, verb, name)
-	}
+	done, err := consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) {
+		if version > 0 {
+			return cl.RevertTo(c.Context, name, version)
+		}
+		return cl.Rollout(c.Context, verb, name)
+	})
 	isRollback := verb == tree.RolloutRevert
 	if err != nil {
 		return err

@@ -7,9 +7,11 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/treefile"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/spec"
 )
@@ -56,6 +58,7 @@ func validateTreeFiles(c *cli.Context) error {
 			for _, warning := range upload.LocalWarnings(c.Context, file, tree) { // not an error, because CI may validate before it builds
 				treefile.PrintWarnings(c, file, []string{"warning: " + warning})
 			}
+			warnOfFirstDeploy(c, file, risk.Compare(risk.Comparison{Next: tree}, risk.TreeFileAdvisor{}))
 			treefile.WarnOfRoot(c, file, tree)
 			treefile.AdviseMemoryLimit(c, file, tree)
 		}
@@ -80,6 +83,7 @@ func validateCompose(c *cli.Context, in *treefile.ComposeInput) error {
 		return console.PrintJSON(c, []validationResult{{File: in.File, Valid: true, Tree: p.Tree.Name}})
 	}
 	fmt.Fprintf(c.App.Writer, "%s: tree %s is valid\n", in.File, p.Tree.Name)
+	warnOfFirstDeploy(c, in.File, composedeploy.ListRisks(composedeploy.Comparison{Next: p.Tree, Compose: p.Compose, Services: p.Services, Flags: p.Flags}))
 	if _, err := p.ReadSecrets(); err != nil { // not an error, because CI may validate without the secrets
 		treefile.PrintWarnings(c, in.File, []string{"warning: " + err.Error()})
 	}

@@ -69,7 +69,7 @@ func IsTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
 // ShouldPrompt reports whether a person typed the command, and should be asked before something that
 // cannot be undone. Scripts get no prompts.
 func ShouldPrompt(c *cli.Context) bool {
-	return !c.Bool("yes") && IsTerminal(os.Stdin) && IsTerminal(os.Stdout)
+	return !c.Bool("yes") && IsTerminal(os.Stdin)
 }
 
 // Confirm asks the user before something that cannot be undone. It returns an error unless

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
 )
@@ -20,9 +21,10 @@ func InstancesCommand() *cli.Command {
 	return &cli.Command{
 		Name: "instances", Usage: "add, remove and list the instances of a named pool",
 		Description: "   A pool with named: true runs one instance for each name. The names are not in the tree file, so\n" +
-			"   deploys and rollbacks keep them. A command changes all its names or none, and can safely be repeated.",
+			"   deploys and rollbacks keep them. A command changes all its names or none, and can safely be repeated.\n" +
+			"   If a new name would take over the data of an earlier instance, a person is asked, and a script needs --yes.",
 		Subcommands: []*cli.Command{
-			changeInstancesCommand("add", "start an instance for each name that the pool lacks", "wait until these instances are ready and stay up", (*client.Client).AddInstances),
+			changeInstancesCommand("add", "start an instance for each name that the pool lacks", "wait until these instances are ready and stay up", (*client.Client).AddInstances, flags.Yes()),
 			changeInstancesCommand("remove", "stop and remove instances; their volumes are kept", "wait until these instances have exited", (*client.Client).RemoveInstances),
 			{Name: "list", Usage: "print the names, one per line", ArgsUsage: "PATH", Action: connect.WithClient(listInstances)},
 		},
@@ -32,10 +34,10 @@ func InstancesCommand() *cli.Command {
 // instancesChange is AddInstances or RemoveInstances of a client.
 type instancesChange func(cl *client.Client, ctx context.Context, path string, names ...string) (apitype.Done, error)
 
-func changeInstancesCommand(name, usage, waitUsage string, change instancesChange) *cli.Command {
+func changeInstancesCommand(name, usage, waitUsage string, change instancesChange, more ...cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name: name, Usage: usage, ArgsUsage: "PATH NAME...",
-		Flags: []cli.Flag{flags.Wait(waitUsage), flags.ChildrenTimeout(), await.StableForFlag()},
+		Flags: append([]cli.Flag{flags.Wait(waitUsage), flags.ChildrenTimeout(), await.StableForFlag()}, more...),
 		Action: func(c *cli.Context) error {
 			pool, names := c.Args().First(), c.Args().Tail()
 			var paths []string
@@ -43,7 +45,7 @@ func changeInstancesCommand(name, usage, waitUsage string, change instancesChang
 				paths = append(paths, pool+"/"+name)
 			}
 			return await.SendAndWait(c, paths, connect.WithClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
-				return change(cl, ctx, pool, names...)
+				return consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) { return change(cl, ctx, pool, names...) })
 			}))
 		},
 	}

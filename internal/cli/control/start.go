@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 )
@@ -86,6 +87,7 @@ func ScaleCommand() *cli.Command {
 			"   The new size lasts until you change the key replicas or size in the tree file. Other changes to the file keep it.",
 		Flags: []cli.Flag{
 			flags.Wait("wait until the removed instances have exited, or until all instances are ready and stay up"), flags.ChildrenTimeout(), await.StableForFlag(),
+			flags.Yes(),
 		},
 		Action: func(c *cli.Context) error {
 			return await.SendAndWait(c, []string{c.Args().First()}, connect.WithClientPrintingResult(scalePool))
@@ -98,5 +100,5 @@ func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.
 	if err != nil {
 		return apitype.Done{}, err
 	}
-	return cl.Scale(ctx, c.Args().First(), size)
+	return consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) { return cl.Scale(ctx, c.Args().First(), size) })
 }

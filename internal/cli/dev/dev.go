@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/view"
 )
 
 const (
@@ -174,7 +175,13 @@ func (d *devCluster) applyTree(ctx context.Context) error {
 			d.printf("Waiting for %s\n", show.Clean(waitingFor))
 		}
 	}
-	done, _, err := upload.Apply(ctx, d.members[0].client, upload.File{Path: d.cfg.TreePath, Text: d.cfg.Tree}, upload.Options{Warn: warn, Progress: progress})
+	acceptRisks := func(risks []view.Risk) { // the cluster is only for trying the file
+		for _, r := range risks {
+			warn(d.cfg.TreePath, r.String())
+		}
+	}
+	options := upload.Options{Warn: warn, Progress: progress, AcceptRisks: acceptRisks}
+	done, _, err := upload.Apply(ctx, d.members[0].client, upload.File{Path: d.cfg.TreePath, Text: d.cfg.Tree}, options)
 	switch {
 	case ctx.Err() != nil:
 		return nil

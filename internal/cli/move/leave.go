@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
@@ -81,6 +82,9 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	}
 	defer progress.Begin(c.Context, "node "+name+" to leave").End()
 	done, err := sendLeave(c, cl, name)
+	if c.Bool("stolen") && isRefusalForStrandedCopies(err) { // not at once, because a leader of version 0.9 does not know that request
+		done, err = cl.LeaveStolen(c.Context, name, c.StringSlice("lose"))
+	}
 	if c.Bool("stolen") {
 		err = rewordRefusalForStolenNode(err)
 	}
@@ -99,8 +103,8 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-// checkStoreOfLeaver refuses a node that reports stranded copies, because nothing lists them once it has left. Otherwise it says
-// what may be done with the node's disk. A stolen node must lose its access whatever it reports.
+// checkStoreOfLeaver says what may be done with the node's disk. If the node reports stranded copies, it shows those problems instead,
+// before anybody is asked. The leader would refuse too, unless it has version 0.9. A stolen node must lose its access whatever it reports.
 func checkStoreOfLeaver(c *cli.Context, cl *client.Client, st apitype.Status, node string) (advice string, err error) {
 	const mayHaveData = "Its store may still have data of volumes. Copy what you need before you delete the store."
 	if c.Bool("stolen") {
@@ -148,6 +152,11 @@ func sendLeave(c *cli.Context, cl *client.Client, name string) (apitype.Done, er
 		return cl.LeaveAndLose(c.Context, name, c.StringSlice("lose"))
 	}
 	return cl.Leave(c.Context, name)
+}
+
+func isRefusalForStrandedCopies(err error) bool {
+	p, isAnswer := errors.AsType[*apitype.Problem](err)
+	return isAnswer && slices.ContainsFunc(p.Risks, func(r view.Risk) bool { return r.Code == string(risk.StrandedCopy) })
 }
 
 // rewordRefusalForStolenNode replaces the advice to rescue a node's data first. The node that refuses does not know

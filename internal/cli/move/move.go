@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/control"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/signals"
@@ -27,7 +28,7 @@ func Command() *cli.Command {
 			"   Volumes are copied while the child still runs, and it stops only for the last pass. To cancel such a\n" +
 			"   move, run the command again with --to and the node where the volumes are. Other files that the program\n" +
 			"   has written stay on the old node. Children that share volumes move together.",
-		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, flags.Group(), moveTimeoutFlag()},
+		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, flags.Group(), moveTimeoutFlag(), flags.Yes()},
 		Action: connect.WithClient(moveChildren),
 	}
 }
@@ -61,7 +62,7 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	volumes.addLinkedChildren(m, trees)
-	done, err := control.SendVerb(c.Context, c, cl, "move", path)
+	done, err := consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) { return control.SendVerb(c.Context, c, cl, "move", path) })
 	if connect.IsRefused(err) && m.allRunOnDestination() && len(volumes.before) == volumes.countSettledOn(m.to) {
 		return fmt.Errorf("%s already runs on %s, so there is nothing to move", path, m.to)
 	}

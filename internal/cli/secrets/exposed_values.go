@@ -8,11 +8,11 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
-	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -84,7 +84,7 @@ func describeEncryptedValues(c *cli.Context, cl *client.Client, exposure string)
 	}
 	if hasVariables {
 		lines = append(lines, "These are the names of the variables in the tree. In a Compose project, their values may have other names in .env, "+
-			"and "+composedeploy.ArgumentPrefix+"N stands for a word of a command. Change every password that these services take from .env.")
+			"and "+risk.ComposeArgumentPrefix+"N stands for a word of a command. Change every password that these services take from .env.")
 	}
 	if hasRepository {
 		lines = append(lines, "The password of each backup repository "+exposure+". A new password does not change restic's master key, "+

@@ -101,6 +101,9 @@ func printProblemDetails(w io.Writer, p view.Problem, indent string, s Style) {
 // Preview prints what an action would do.
 func Preview(w io.Writer, p view.Preview, s Style) {
 	fmt.Fprintf(w, "dry run, nothing was changed: %s\n", s.colorize(bold, Clean(p.Sentence)))
+	for _, r := range p.Risks {
+		fmt.Fprintf(w, "warning: %s\n", Clean(r.String()))
+	}
 	if len(p.Steps) == 0 {
 		for _, d := range p.Decisions {
 			fmt.Fprintf(w, "  %s\n", Clean(d))

@@ -101,11 +101,12 @@ func runDialogRequest(ctx context.Context, cfg Config, d dialog) (o actionResult
 	if o.preview, o.err = cfg.Client.DryRun(ctx, d.action); o.err != nil || d.stage != sending {
 		return o
 	}
-	o.changed = o.preview.Stops > d.preview.Stops+d.preview.Stops/10 || needsTypedCount(o.preview) && !needsTypedCount(d.preview)
+	o.changed = o.preview.Stops > d.preview.Stops+d.preview.Stops/10 || needsTypedCount(o.preview) && !needsTypedCount(d.preview) ||
+		view.FormatConfirmation(o.preview.Risks) != view.FormatConfirmation(d.preview.Risks)
 	if o.changed {
 		return o
 	}
-	done, err := sendAction(ctx, cfg.Client.Once(d.key), d.action, cfg.By+", top", strings.TrimSpace(d.why))
+	done, err := sendAction(ctx, cfg.Client.Once(d.key).Confirm(d.preview.Risks), d.action, cfg.By+", top", strings.TrimSpace(d.why))
 	o.err = err
 	if err == nil {
 		o.done = &done

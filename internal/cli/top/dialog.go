@@ -222,7 +222,11 @@ func (m *model) drawDialog() []line {
 // drawPreview draws the result of a dry run in at most room lines. If not all steps fit, it shows the
 // first and the last steps. The children that would wait are among the last.
 func (m *model) drawPreview(p view.Preview, room int) []line {
-	lines := slices.Concat(m.wrapText(bold, p.Question), m.wrapText(plain, p.Sentence), m.wrapText(plain, "$ "+p.Command), []line{nil})
+	var risks []line
+	for _, r := range p.Risks {
+		risks = append(risks, m.wrapText(red, "Warning: "+r.Change+".")...)
+	}
+	lines := slices.Concat(m.wrapText(bold, p.Question), risks, m.wrapText(plain, p.Sentence), m.wrapText(plain, "$ "+p.Command), []line{nil})
 	var steps []line
 	for _, s := range p.Steps {
 		text := strings.TrimSuffix(strings.TrimSuffix(s.Path+" on "+s.Node, " on ")+": "+s.Why, ": ")

@@ -111,6 +111,8 @@ func (in *ComposeInput) ConvertProject(c *cli.Context, cl *client.Client) (*comp
 		}
 	}
 	PrintWarnings(c, in.File, reservedVariableWarnings(p.Tree))
-	PrintWarnings(c, in.File, portAndSecretWarnings(p))
+	for _, warning := range p.WarnOfByteOrderMarks() {
+		PrintWarnings(c, in.File, []string{"warning: " + show.Clean(warning)})
+	}
 	return p, nil
 }

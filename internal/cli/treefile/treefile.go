@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -121,14 +122,13 @@ func Read(c *cli.Context, file string) (tree tree.Spec, text string, err error) 
 	if err != nil {
 		return tree, string(data), err
 	}
-	if err := checkDatabasesRunOnce(tree); err != nil && c.Command.Name != "delete" {
+	if err := wellknown.CheckDatabasesRunOnce(tree); err != nil && c.Command.Name != "delete" {
 		return tree, string(data), fmt.Errorf("%s: %w", file, err)
 	}
 	if warning != "" {
 		warning = "warning: " + warning
 	}
-	PrintWarnings(c, file, publishedDatabaseWarnings(tree))
 	startFirst := startFirstWarnings(tree, data, c.Command.Name == "plan")
-	PrintWarnings(c, file, append(slices.Concat(programWarnings(tree), localDirWarnings(file, tree), variableWarnings(tree), shellVariableWarnings(tree), reservedVariableWarnings(tree), startFirst), warning))
+	PrintWarnings(c, file, append(slices.Concat(programWarnings(tree), localDirWarnings(file, tree), shellVariableWarnings(tree), reservedVariableWarnings(tree), startFirst), warning))
 	return tree, string(data), err
 }

@@ -12,20 +12,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// variableWarnings returns a warning for each child that passes a secret as an argument.
-func variableWarnings(t tree.Spec) (warnings []string) {
-	for child, p := range Programs(t) {
-		if !p.ExpandEnv {
-			continue
-		}
-		if names := expand.Program(p, expand.PortsOf(p)).SecretArguments; len(names) > 0 {
-			warnings = append(warnings, fmt.Sprintf("warning: %s: a secret is passed as an argument in %s, where every user of the machine can see it with `ps`. "+
-				"Let the program read the variable, or a file from `secrets`.", child, formatReferences(names)))
-		}
-	}
-	return warnings
-}
-
 // reservedVariableWarnings returns a warning for each variable of a child that the node does not pass on.
 func reservedVariableWarnings(t tree.Spec) (warnings []string) {
 	for child, p := range Programs(t) {

@@ -7,18 +7,6 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-func TestVariableWarnings(t *testing.T) {
-	for _, c := range []struct{ argument, want string }{
-		{"$(A)", ""}, {"$(KEY)", "a secret is passed as an argument in $(KEY)"},
-	} {
-		s, err := spec.Parse("", []byte("name: t\nchildren: [{id: a, run: 'app "+c.argument+"', env: {A: a, KEY: {secret: t/key}}}]"))
-		got := strings.Join(variableWarnings(s), "\n")
-		if err != nil || !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("%+v: %q, %v", c, got, err)
-		}
-	}
-}
-
 func TestShellVariableWarnings(t *testing.T) {
 	for _, c := range []struct{ keys, want string }{
 		{"run: 'app --bind :$PORT'", "Write $(PORT) instead"},

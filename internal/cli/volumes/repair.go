@@ -10,10 +10,11 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
@@ -25,7 +26,7 @@ func repairVolumeCommand() *cli.Command {
 		Name: "repair", Usage: "check and repair the file system of a mirrored volume", ArgsUsage: "VOLUME",
 		Description: "   The command stops the volume's children, saves a copy of its image if the home has room, runs e2fsck, and\n" +
 			"   starts the children again. If you interrupt it, the repair goes on, and the children start afterwards.\n" +
-			"   Without room for the copy, it first prints a warning, and asks for confirmation in a terminal.",
+			"   Without room for the copy, a person is asked first, and a script needs --yes.",
 		Flags:  []cli.Flag{flags.Yes()},
 		Action: connect.WithClient(repairVolume),
 	}
@@ -40,7 +41,8 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := confirmRepair(c, cl, name); err != nil {
+	asker := consent.New(c, "Repair it anyway?")
+	if err := confirmRepair(c, cl, asker, name); err != nil {
 		return err
 	}
 	var stopped []string
@@ -55,28 +57,24 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 		}
 	}
 	waitWhileUserStops(c, cl, name)
-	waiting := progress.Begin(c.Context, "the repair of "+name)
-	done, err := cl.RepairVolume(c.Context, name)
-	waiting.End()
+	done, err := asker.Send(cl, func(cl *client.Client) (apitype.Done, error) {
+		defer progress.Begin(c.Context, "the repair of "+name).End()
+		return cl.RepairVolume(c.Context, name)
+	})
 	if err == nil {
 		fmt.Fprintln(c.App.Writer, show.Clean(done.Message))
 	}
 	return err
 }
 
-// confirmRepair warns unless the home has room to save the volume's image, and then asks a person for confirmation.
-func confirmRepair(c *cli.Context, cl *client.Client, name string) error {
+// confirmRepair asks for confirmation before any child stops, unless the home has room to save the volume's image.
+func confirmRepair(c *cli.Context, cl *client.Client, asker *consent.Consent, name string) error {
 	err := cl.CheckRepair(c.Context, name)
 	p, isAnswer := errors.AsType[*apitype.Problem](err)
 	if err == nil || c.Context.Err() != nil || isAnswer && p.Code == apitype.CodeForbidden {
 		return err
 	}
-	const format = "warning: %s may be repaired without a saved image: %s\ne2fsck changes both copies and may drop damaged files, which you then cannot undo.\n"
-	fmt.Fprintf(c.App.ErrWriter, format, name, show.Clean(err.Error()))
-	if !console.ShouldPrompt(c) {
-		return nil
-	}
-	return console.Confirm(c, "Repair it anyway?")
+	return asker.Ask(risk.ListRepairWithoutCopy(name, err.Error()))
 }
 
 // findUsersToRestart returns the workers that should be running on a volume. It fails if the volume cannot be repaired now.

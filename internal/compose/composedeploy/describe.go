@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -47,7 +47,7 @@ func findPausingVolume(c tree.ChildSpec) string {
 // adviseStartingFirst returns a space and a sentence, or "" if two processes of the worker cannot run side by side. Twins
 // get other advice.
 func (p *Project) adviseStartingFirst(c tree.ChildSpec) string {
-	if !c.Program.HasOwnNetwork() || isDatabase(c.Program) || len(p.listTwins(p.Tree, c)) > 0 {
+	if !c.Program.HasOwnNetwork() || wellknown.HasDatabaseVolume(c.Program) || len(p.listTwins(p.Tree, c)) > 0 {
 		return ""
 	}
 	var unshared []tree.Volume // the conversion shares only the volumes that it has written itself
@@ -61,13 +61,6 @@ func (p *Project) adviseStartingFirst(c tree.ChildSpec) string {
 		setting += ", " + formatSharedVolumes(unshared...)
 	}
 	return " If two processes may share those files (a database must not), " + adviseSetting("it", setting) + "."
-}
-
-// isDatabase reports whether a program is a common database with a volume.
-func isDatabase(p *tree.Program) bool {
-	return slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool {
-		return !v.ReadOnly && composedata.IsDatabase(containerOf(p).Image, v.Path)
-	})
 }
 
 // ChangesFailover reports whether the project differs from a previous revision in a setting on which DescribeFailover depends.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/tree"
 )
@@ -74,7 +75,7 @@ func (p *Project) AdoptHealthCheck(s *tree.Spec, c *tree.ChildSpec, check image.
 // encrypted words comes from a healthcheck that the service no longer has.
 func (p *Project) KeepRunningHealthCheck(c *tree.ChildSpec) bool {
 	running := ProgramsByService(p.Running)[c.ID]
-	if !hasCheckCommand(running) || strings.Contains(strings.Join(running.Readiness.Exec, " "), ArgumentPrefix) {
+	if !hasCheckCommand(running) || strings.Contains(strings.Join(running.Readiness.Exec, " "), risk.ComposeArgumentPrefix) {
 		return false
 	}
 	copyChecks(c.Program, running)

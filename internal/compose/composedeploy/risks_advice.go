@@ -2,9 +2,11 @@ package composedeploy
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -36,6 +38,23 @@ func (composeAdvisor) AdvisePublishing(port tree.Port) string {
 	return "write `" + FormatOpenPort(port.Publish, max(port.Inside, port.Listen), string(port.Protocol)) + "` in its ports, and give that port no url"
 }
 
+func (composeAdvisor) AdviseClosing(worker *tree.ChildSpec, port tree.Port) string {
+	if len(worker.Sites) > 0 { // an entry in x-selfware could replace the port of the url
+		return fmt.Sprintf("publish it only as `127.0.0.1:%d:%d`", port.Publish, max(port.Inside, port.Listen))
+	}
+	keys := fmt.Sprintf("listen: %d, optional: true", max(port.Inside, port.Listen))
+	if port.Protocol == tree.ProtocolUDP {
+		keys += ", protocol: udp"
+	}
+	return adviseSetting(worker.ID, "ports: {"+port.Name+": {"+keys+"}}")
+}
+
+func (composeAdvisor) AdviseOwnNetwork() string { return "remove `network_mode: host`" }
+
+func (composeAdvisor) AdviseUser(id, user string) string {
+	return "give " + id + " `user: " + strconv.Quote(user) + "`"
+}
+
 // FormatOpenPort returns the entry of ports that other machines can reach, even on a database.
 func FormatOpenPort(published, target int, protocol string) string {
 	entry := fmt.Sprintf("0.0.0.0:%d:%d", published, target)
@@ -54,7 +73,7 @@ func (composeAdvisor) AdviseUncovering() string {
 }
 
 func (composeAdvisor) AdviseOneVolume(id string, p *tree.Program, v tree.Volume) string {
-	if isDatabase(p) {
+	if wellknown.HasDatabaseVolume(p) {
 		return "remove `replicas` and `scale` from " + id
 	}
 	return adviseSetting(id, formatSharedVolumes(v))

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/compose/composecopy"
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/view"
 )
 
 // This file finds the data of this machine that stays behind when services move from Compose to the cluster.
@@ -54,7 +55,7 @@ func (p *Project) ListDataLeftBehind(ctx context.Context, fetchFirstDeploy func(
 	}
 	for _, v := range volumes {
 		if file := p.Data.FindUntrackedFile(v); file != "" {
-			risks.AddHarmful(fmt.Sprintf("the volume %s starts without the data in %q on this machine, such as %q",
+			risks.AddHarmful(risk.DataLeftBehind, fmt.Sprintf("the volume %s starts without the data in %q on this machine, such as %q",
 				v.Name, p.relativePath(v.Path), p.relativePath(file)), p.adviseImport(v))
 		}
 	}
@@ -71,14 +72,14 @@ func (p *Project) listDataInDocker(ctx context.Context, docker composecopy.Docke
 		if v.Path == "" && name != "" && !isFromImage {
 			folders = append(folders, composecopy.Folder{Volume: name, Subpath: v.Subpath})
 			change := fmt.Sprintf("the volume %s starts without the data in Docker's volume %s", v.Name, name)
-			ifNotEmpty = append(ifNotEmpty, risk.Risk{Change: change, Remedy: p.adviseImport(v)})
+			ifNotEmpty = append(ifNotEmpty, view.Risk{Change: change, Remedy: p.adviseImport(v)})
 		}
 	}
 	for _, n := range docker.ListNestedVolumes() {
 		if slices.Contains(services, n.Service) && (n.Outer == nil || slices.Contains(volumes, n.Outer)) {
 			folders = append(folders, n.Folder)
 			change := n.Describe() + ", so the service starts without that data"
-			ifNotEmpty = append(ifNotEmpty, risk.Risk{Change: change, Remedy: n.Advise() + ", and apply again to get the command that copies it"})
+			ifNotEmpty = append(ifNotEmpty, view.Risk{Change: change, Remedy: n.Advise() + ", and apply again to get the command that copies it"})
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
@@ -86,7 +87,7 @@ func (p *Project) listDataInDocker(ctx context.Context, docker composecopy.Docke
 	empty := composecopy.FindEmptyFolders(ctx, folders)
 	for i, r := range ifNotEmpty {
 		if !slices.Contains(empty, folders[i]) {
-			risks.AddHarmful(r.Change, r.Remedy)
+			risks.AddHarmful(risk.DataLeftBehind, r.Change, r.Remedy)
 		}
 	}
 	return risks

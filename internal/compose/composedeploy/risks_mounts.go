@@ -16,7 +16,7 @@ import (
 func (p *Project) ListRisksOfLogFolders() (risks risk.List) {
 	for _, dir := range p.Data.NewLogFolders {
 		name := quote(p.relativePath(dir))
-		risks.AddHarmful("each start empties the log folder "+name, fmt.Sprintf("add `%s: {%s: data}` to the Compose file, which keeps "+
+		risks.AddHarmful(risk.LostAtRestart, "each start empties the log folder "+name, fmt.Sprintf("add `%s: {%s: data}` to the Compose file, which keeps "+
 			"its services on one node; if the logs may be lost, write `scratch` in place of `data`", composedata.Extension, name))
 	}
 	return risks
@@ -27,7 +27,7 @@ func (p *Project) ListRisksOfLoneDatabases() (risks risk.List) {
 	for _, c := range p.Tree.Children {
 		for _, m := range p.listMountsOf(c.ID) {
 			if m.IsLoneDatabase {
-				risks.AddHarmful(fmt.Sprintf("%s has the database %q as a single file, so each restart loses the files beside it, and the rows "+
+				risks.AddHarmful(risk.LostAtRestart, fmt.Sprintf("%s has the database %q as a single file, so each restart loses the files beside it, and the rows "+
 					"in them", c.ID, p.relativePath(m.Source)), p.adviseMovingDatabase(c.ID, m))
 			}
 		}

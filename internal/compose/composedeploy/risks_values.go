@@ -5,15 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file finds the variables that had a value in the running revision, and are missing now.
-
-// ArgumentPrefix begins the names of the variables that hold words of commands.
-const ArgumentPrefix = "COMPOSE_ARG_"
 
 // addMissingVariables lists all such variables as one risk, because a checkout without its env file lacks many.
 func (l *riskList) addMissingVariables(before, after map[string]*tree.ChildSpec) {
@@ -31,16 +29,19 @@ func (l *riskList) addMissingVariables(before, after map[string]*tree.ChildSpec)
 	switch len(missing) {
 	case 0:
 	case 1:
-		l.AddHarmful("the variable "+missing[0]+" has a value in the running revision, but is missing now, so its default would replace that value",
+		l.AddHarmful(risk.VariableMissing, "the variable "+missing[0]+" has a value in the running revision, but is missing now, so its default would replace that value",
 			"set "+missing[0]+" as at the last deploy, usually in .env")
 	default:
-		l.AddHarmful("the variables "+textutil.AndList(missing)+" have values in the running revision, but are missing now, so their "+
+		l.AddHarmful(risk.VariableMissing, "the variables "+textutil.AndList(missing)+" have values in the running revision, but are missing now, so their "+
 			"defaults would replace those values", "set them as at the last deploy, usually in .env")
 	}
 }
 
 func (l *riskList) listMissingInService(s *compose.Service, old, now *tree.ChildSpec) []string {
 	dropped := listDroppedVariables(s, old.Program, now.Program)
+	if !slices.ContainsFunc(s.EnvFiles, l.hasLostAllEntries) { // deleting a line is an everyday change
+		dropped = slices.DeleteFunc(dropped, func(name string) bool { return !s.NamesVariable(name) })
+	}
 	if len(l.RunningVariables) == 0 {
 		return append(dropped, inferMissingVariables(s, old, now)...)
 	}
@@ -61,7 +62,7 @@ func listDroppedVariables(s *compose.Service, old, now *tree.Program) []string {
 		return nil
 	}
 	return slices.DeleteFunc(listDecryptedVariables(old, now), func(name string) bool {
-		return now.Env[name] != "" || strings.HasPrefix(name, ArgumentPrefix) || !s.Settings.Get("environment").Get(name).IsNull
+		return now.Env[name] != "" || strings.HasPrefix(name, risk.ComposeArgumentPrefix) || !s.Settings.Get("environment").Get(name).IsNull
 	})
 }
 
@@ -81,7 +82,7 @@ func inferMissingVariables(s *compose.Service, old, now *tree.ChildSpec) (missin
 	for _, name := range listDecryptedVariables(old.Program, now.Program) {
 		isInherited := slices.ContainsFunc(s.Environment, func(v compose.Variable) bool { return v.Name == name && v.IsFromOutside })
 		switch {
-		case strings.HasPrefix(name, ArgumentPrefix):
+		case strings.HasPrefix(name, risk.ComposeArgumentPrefix):
 			for key := range strings.FieldsSeq("entrypoint command healthcheck post_start pre_stop run before_start after_start before_stop after_stop") {
 				places = append(places, s.Settings.Get(key), own.Get(key))
 			}

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/compose/composedeploy"
 )
 
 // This file marks the values that come from .env, an env_file or the environment, so that the cluster encrypts them.
 
 // argumentPrefix begins the names of the variables that hold words of commands.
-const argumentPrefix = composedeploy.ArgumentPrefix
+const argumentPrefix = risk.ComposeArgumentPrefix
 
 // outsideValues has the values of a service that are not written in the Compose files.
 type outsideValues struct {

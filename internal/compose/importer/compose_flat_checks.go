@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -157,7 +158,7 @@ func (p *composeProject) checkDatabasesRunOnce() {
 			continue
 		}
 		for _, v := range c.Program.Volumes {
-			if v.Shared && !v.ReadOnly && composedata.IsDatabase(c.Program.Container.Image, v.Path) {
+			if v.Shared && !v.ReadOnly && wellknown.IsDatabase(c.Program.Container.Image, v.Path) {
 				p.flat.addError("%s: with replicas or start_first, two of its processes would write to the volume %s, which corrupts a database; "+
 					"remove that setting, and use `mirror` for a second copy. If it is not a database, give it `%s: {ignore: [replicas]}`", c.ID, v.Name, extensionKey)
 			}

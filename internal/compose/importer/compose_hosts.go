@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -96,9 +96,9 @@ func (p *composeProject) listAliases() (aliases []hostName) {
 // isUsedByOthers reports whether other services probably connect to this service.
 func (s *composeService) isUsedByOthers() bool {
 	if s.p.isFlat() { // a change of depends_on must change no program
-		return len(s.mentionedBy) > 0 || composedata.KnownVolumes(s.Image) != nil
+		return len(s.mentionedBy) > 0 || wellknown.ImageVolumes(s.Image) != nil
 	}
-	return s.isDependency || len(s.mentionedBy) > 0 || composedata.KnownVolumes(s.Image) != nil && len(s.Dependencies) == 0 && len(s.p.services) > 1
+	return s.isDependency || len(s.mentionedBy) > 0 || wellknown.ImageVolumes(s.Image) != nil && len(s.Dependencies) == 0 && len(s.p.services) > 1
 }
 
 // findReferences looks for the host names and ports of services in the settings and files of each service. Those ports

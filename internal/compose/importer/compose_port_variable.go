@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -125,5 +125,5 @@ func (sp *servicePorts) keepsForeignPort(number int) bool {
 }
 
 func isDatabaseService(s *compose.Service) bool {
-	return composedata.IsDatabase(s.Image, "") || slices.ContainsFunc(s.Mounts, func(m compose.Mount) bool { return composedata.IsDatabase("", m.Target) })
+	return wellknown.IsDatabase(s.Image, "") || slices.ContainsFunc(s.Mounts, func(m compose.Mount) bool { return wellknown.IsDatabase("", m.Target) })
 }

@@ -63,7 +63,7 @@ func TestRisksOfEdits(t *testing.T) {
 		{data + "}", data + "replicas: 1, update: {order: stop_first}}", nil},
 		{data + "replicas: 2}", data + "replicas: 3}", nil},
 		{data + "backup: {schedule: '@daily'}}", data + "backup: {schedule: manual}}", []string{`schedule: "@daily"`}},
-		{"user: a", "pre_start: [{command: [migrate, $PW]}]", []string{"service_completed_successfully"}},
+		{"working_dir: /a", "pre_start: [{command: [migrate, $PW]}]", []string{"service_completed_successfully"}},
 		{"pre_start: [{command: a}]", "pre_start: [{command: b}]", []string{"pre_start of a"}},
 	})
 }
@@ -85,7 +85,7 @@ func TestRisksOfUnreachableData(t *testing.T) {
 	const data, own = "volumes: ['d:/d']", "x-selfware: {volumes: {d: /d}"
 	lost, hidden := []string{"no longer has the volume d at /d"}, []string{"at /d/x of a hides what the volume d has"}
 	checkRisks(t, []editCase{
-		{"user: a", "volumes: ['d:/d', './.env:/d/x']", nil},
+		{"working_dir: /a", "volumes: ['d:/d', './.env:/d/x']", nil},
 		{data, "user: a", lost},
 		{data, "volumes: ['d:/typo']", lost},
 		{data, "tmpfs: /d", lost},

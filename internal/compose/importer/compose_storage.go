@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/internal/remote/gitindex"
 	"github.com/selfware/selfware/spec"
 )
@@ -222,8 +223,8 @@ func listPrivateFiles(project *compose.Project, dir string) []string {
 
 // keepPostgresLayout makes a new version of PostgreSQL use a volume that is mounted where the older versions had their data.
 func (st *serviceStorage) keepPostgresLayout() {
-	const oldVolume = composedata.OldPostgresVolume
-	hasOldLayout := slices.Contains(composedata.KnownVolumes(st.Image), composedata.NewPostgresVolume) && slices.Contains(st.targets, oldVolume)
+	const oldVolume = wellknown.OldPostgresVolume
+	hasOldLayout := slices.Contains(wellknown.ImageVolumes(st.Image), wellknown.NewPostgresVolume) && slices.Contains(st.targets, oldVolume)
 	if hasOldLayout && st.c.findOrAddKey("env").findKey("PGDATA") == nil {
 		st.c.setEnv("PGDATA", oldVolume, nil)
 		st.c.addRemark("PGDATA is set because PostgreSQL 18 and later would not keep their data in %s.", oldVolume)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 )
@@ -19,7 +20,7 @@ func mustConvertFlat(t *testing.T, dir, keys string) *composedeploy.Project {
 	return p
 }
 
-func TestDatabaseOnTheHostNetworkGetsAWarning(t *testing.T) {
+func TestDatabaseOnTheHostNetworkIsARisk(t *testing.T) {
 	dir := writeFlatProject(t)
 	for keys, isExposed := range map[string]bool{
 		"image: redis, environment: {DB_HOST: localhost}":                              true,
@@ -28,9 +29,10 @@ func TestDatabaseOnTheHostNetworkGetsAWarning(t *testing.T) {
 		"image: redis, command: 'redis-server --bind 127.0.0.1'": false,
 		"image: own": false,
 	} {
-		warnings := strings.Join(mustConvertFlat(t, dir, keys+", network_mode: host").WarnOfDatabasesOnHostNetwork(), "\n")
-		if strings.Contains(warnings, "(usually 6379) will be published") != isExposed || !isExposed && warnings != "" {
-			t.Errorf("%s: the warnings are %q", keys, warnings)
+		p := mustConvertFlat(t, dir, keys+", network_mode: host")
+		risks := composedeploy.ListRisks(composedeploy.Comparison{Next: p.Tree, Compose: p.Compose, Services: p.Services})
+		if (len(risks) == 1 && risks[0].Code == string(risk.PortOpened)) != isExposed || len(risks) > 1 {
+			t.Errorf("%s: the risks are %v", keys, risks)
 		}
 	}
 }

@@ -20,12 +20,9 @@ const (
 	Trust         Code = "trust"          // secrets, volumes or backups are kept off untrusted worker nodes
 	After         Code = "after"          // the tree will wait for another tree
 	Ports         Code = "ports"          // a port is missing, moves, closes, or has an unsuitable number
-	URLOpened     Code = "url_opened"     // a URL loses allow or basic_auth
 	PlainPassword Code = "plain_password" // a URL asks for a password without HTTPS
 	Hosts         Code = "hosts"          // a new host is shared, or gets certificates
 	Volumes       Code = "volumes"        // volumes are created, mirrored or no longer used
-	BackupEnded   Code = "backup_ended"   // volumes are no longer backed up
-	BackupChanged Code = "backup_changed" // backups lose their repository, their schedule or some of their history
 	NoBackup      Code = "no_backup"      // volumes have no backup
 	KeptRun       Code = "kept_run"       // a run on a lost node will end
 	Pause         Code = "pause"          // a URL or a published port pauses during the update

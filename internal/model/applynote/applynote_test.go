@@ -7,13 +7,13 @@ import (
 
 func TestNotesAreEditedByCode(t *testing.T) {
 	notes := []Note{
-		{Code: URLOpened, Text: "open"},
+		{Code: Ports, Text: "open"},
 		{Code: "of_a_later_version", Text: "new; with two clauses"},
 		{Code: Pause, Text: "pause: a key", ComposeText: "pause"},
 		{Code: NoBackup, Text: "no backup"},
 	}
 	edit := func(n Note) string {
-		if n.Code == URLOpened || n.Code == NoBackup {
+		if n.Code == Ports || n.Code == NoBackup {
 			return ""
 		}
 		return n.TextForCompose()

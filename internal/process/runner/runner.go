@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/logstream"
 	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/network/portfilter"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
@@ -57,9 +58,9 @@ func (c *Config) setDefaults() {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.LogMaxBytes == 0 {
-		c.LogMaxBytes = 8 << 20
+		c.LogMaxBytes = logstream.DefaultFileSize
 	}
-	c.LogKeep = cmp.Or(c.LogKeep, 3)
+	c.LogKeep = cmp.Or(c.LogKeep, logstream.DefaultKeep)
 }
 
 // Runner owns the processes of one node. See the package comment.

@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // File is a tree file.
@@ -48,6 +49,8 @@ type File struct {
 
 // Options says how to read images, and has the functions that report on an upload. Each function may be nil.
 type Options struct {
+	// AcceptRisks, if set, makes Apply confirm what the file loses or opens. It receives those risks.
+	AcceptRisks func([]view.Risk)
 	// Pull reads images from their registries even if the current revision has an image of the same name.
 	Pull bool
 	// CacheDir is the folder that remembers the digests of images. If it is "", or Pull is set, they are always read.

@@ -24,6 +24,10 @@ func Apply(ctx context.Context, cl *client.Client, file File, opts Options) (don
 	defer d.Close()
 	result, err = d.Submit(ctx, "", func(cl *client.Client) (err error) {
 		done, err = cl.Apply(ctx, d.trees[0].spec.Name, d.trees[0].Text, "")
+		if refusal, needsConfirmation := errors.AsType[*client.UnconfirmedError](err); needsConfirmation && opts.AcceptRisks != nil {
+			opts.AcceptRisks(refusal.Risks)
+			done, err = cl.Confirm(refusal.Risks).Apply(ctx, d.trees[0].spec.Name, d.trees[0].Text, "")
+		}
 		return err
 	})
 	return done, result, err

@@ -40,8 +40,8 @@ type fileList struct {
 
 func (l fileList) isEmpty() bool { return len(l.paths)+l.unlisted == 0 }
 
-// ReviewFirstContent returns the risks of the changed files that the existing volumes of the tree with this name do not get.
-// It warns of new and removed files.
+// ReviewFirstContent returns the risks of the new and changed files that the existing volumes of the tree with this name do not get.
+// It warns of removed files.
 func (d *Deploy) ReviewFirstContent(ctx context.Context, name string, running tree.Spec) (risks risk.List, _ error) {
 	t := d.trees[slices.IndexFunc(d.trees, func(t *treeFile) bool { return t.spec.Name == name })]
 	for _, u := range slices.Concat(t.uses, t.postponed) {
@@ -147,22 +147,20 @@ func (d *Deploy) reportUntakenFiles(t *treeFile, u folderUse, files untakenFiles
 	v, _ := u.findVolume()
 	volume := v.FullName(t.spec.Name, "")
 	if !files.changed.isEmpty() {
-		risks.AddHarmful("the volume "+volume+" does not get the changes to "+u.nameFiles(files.changed)+", because files enter "+
+		risks.AddHarmful(risk.FirstContent, "the volume "+volume+" does not get the changes to "+u.nameFiles(files.changed)+", because files enter "+
 			"a volume only while it is new", t.adviseLeavingOut()+"; only if the program never writes them, "+
 			t.adviseShipping(u, files.changed)+"; "+t.adviseNewVolume(v))
 	}
 	if !files.uncovered.isEmpty() {
-		risks.AddHarmful("no mount covers "+u.nameFiles(files.uncovered)+" any more, and the volume "+volume+" may have an old "+
+		risks.AddHarmful(risk.FirstContent, "no mount covers "+u.nameFiles(files.uncovered)+" any more, and the volume "+volume+" may have an old "+
 			"or an empty file there, because files enter a volume only while it is new", "keep that mount")
 	}
 	if !files.added.isEmpty() {
-		warning := "the volume exists already, so it does not get " + u.nameFiles(files.added) + "; if the program needs such a file " +
-			"and never writes it, " +
-			t.adviseShipping(u, files.added)
+		remedy := t.adviseLeavingOut() + "; if the program needs such a file and never writes it, " + t.adviseShipping(u, files.added)
 		if isFirstDeploy { // the tree may have been deleted to begin again
-			warning += "; " + t.adviseNewVolume(v)
+			remedy += "; " + t.adviseNewVolume(v)
 		}
-		d.warnOfChild(t, volume, warning)
+		risks.AddHarmful(risk.FirstContent, "the volume "+volume+" exists already, so it does not get "+u.nameFiles(files.added), remedy)
 	}
 	if len(files.removed.paths) > 0 {
 		files.removed.unlisted = 0 // hidden files count as removed

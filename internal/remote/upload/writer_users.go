@@ -147,7 +147,7 @@ func (d *Deploy) ListUserChanges(ctx context.Context, c risk.Comparison) (risks 
 				return nil, err
 			}
 			if isChanged && !change.isHarmless() {
-				risks.AddHarmful(change.describeChange(), d.adviseOnUserChange(ctx, t, change))
+				risks.AddUserChange(path.Base(w.Path), volume, w.User, change.describeChange(), d.adviseOnUserChange(ctx, t, change))
 			}
 		}
 	}

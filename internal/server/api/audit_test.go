@@ -245,7 +245,8 @@ func changeMirrors(a *auditWorld) {
 	a.changeMirror(record.Assign, 1, "")
 	a.changeMirror(record.Add, 0, "")
 	a.must(fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "stop", Path: "t"}})
-	a.check("repair-volume", "t/data", "")
+	_, err := a.nodes[1].client(a.t).RepairVolume(a.t.Context(), "t/data") // no node of these tests has room to save the image
+	a.check("repair-volume", "t/data?confirm="+wantRisks(a.t, err, "repair_without_copy")[0].ID, "")
 	a.must(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: a.nodes[0].self.ID, Boot: a.nodes[0].self.Boot}})
 	a.check("promote-volume", "t/data?node=n2&lose_writes=true", "")
 }

@@ -36,10 +36,17 @@ func (s *Server) searchBackups(ctx context.Context, in *backupSearchInput) (*ans
 	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	var byRepository map[string][]string
-	s.cluster.Machine().View(func(v fsm.View) { byRepository = groupNewVolumesByRepository(v, &file) })
-	ctx, cancel := context.WithTimeoutCause(ctx, repositoryTimeout, errors.New("the repository has not answered in time"))
+	ctx, cancel := context.WithTimeoutCause(ctx, repositoryTimeout, errRepositoryIsSlow)
 	defer cancel()
+	return &answer[apitype.Backups]{Body: s.listBackupsOfOtherClusters(ctx, &file)}, nil
+}
+
+var errRepositoryIsSlow = errors.New("the repository has not answered in time")
+
+// listBackupsOfOtherClusters asks the repositories of a file's new volumes.
+func (s *Server) listBackupsOfOtherClusters(ctx context.Context, file *tree.Spec) apitype.Backups {
+	var byRepository map[string][]string
+	s.cluster.Machine().View(func(v fsm.View) { byRepository = groupNewVolumesByRepository(v, file) })
 	list, settings := apitype.Backups{Backups: []apitype.Backup{}, Jobs: []apitype.BackupJob{}}, file.BackupsByVolume()
 	for _, repository := range sortedKeys(byRepository) {
 		volumes := byRepository[repository]
@@ -51,7 +58,7 @@ func (s *Server) searchBackups(ctx context.Context, in *backupSearchInput) (*ans
 			list.Backups = append(list.Backups, describeLastSnapshots(snapshots, volume)...)
 		}
 	}
-	return &answer[apitype.Backups]{Body: list}, nil
+	return list
 }
 
 // groupNewVolumesByRepository returns the names of a file's new volumes, without instances, by backup.to. A volume of several

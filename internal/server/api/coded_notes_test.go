@@ -18,17 +18,14 @@ children:
   - {id: db, run: a, volumes: b, backup: {schedule: '@daily'}}`
 		after = `name: shop
 children:
-  - {id: web, run: b, volumes: a, ports: {http: {at: 8000, url: 'http://shop.test'}}}
+  - {id: web, run: b, volumes: a, ports: {http: {at: 8000, url: 'http://shop.test', allow: [10.0.0.1]}}}
   - {id: db, run: a, volumes: b, backup: {schedule: manual}}`
 	)
 	check := func(answer, text string, notes []applynote.Note) {
 		t.Helper()
 		for code, words := range map[applynote.Code]string{
-			applynote.URLOpened:     "shop.test is no longer restricted",
-			applynote.BackupEnded:   "shop/a will no longer be backed up, and",
-			applynote.BackupChanged: "shop/b will no longer be backed up on a schedule",
-			applynote.Pause:         "shop/web stops before",
-			applynote.NoBackup:      "shop/a has no backup",
+			applynote.Pause:    "shop/web stops before",
+			applynote.NoBackup: "shop/a has no backup",
 		} {
 			i := slices.IndexFunc(notes, func(n applynote.Note) bool { return n.Code == code })
 			if i < 0 || !strings.Contains(notes[i].Text, words) || !strings.Contains(text, notes[i].Text) {

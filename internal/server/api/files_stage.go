@@ -137,12 +137,13 @@ func needsStore(s *tree.Spec) (needs bool) {
 // submitWithFiles submits a command. If the command brings tree files into effect, it first waits until the nodes have
 // their folders.
 func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Result, err error) {
+	found := s.searchEmptyVolumes(ctx, cmd)
 	if err := s.prepareSitesForSpecs(ctx, &cmd); err != nil {
 		return r, err
 	}
 	specs := slices.DeleteFunc(s.specsOf(cmd), func(next *tree.Spec) bool { return next == nil || !needsStore(next) })
 	if len(specs) == 0 {
-		return s.submitWithinShares(ctx, cmd)
+		return s.submitWithinShares(ctx, cmd, found)
 	}
 	for _, next := range specs {
 		if err := checkFilesResolved(next); err != nil {
@@ -151,7 +152,7 @@ func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Re
 	}
 	for began := time.Now(); ; {
 		err := s.shipping.Propose(ctx, specs, func() (err error) {
-			r, err = s.submitWithinShares(ctx, cmd)
+			r, err = s.submitWithinShares(ctx, cmd, found)
 			return err
 		})
 		if !errors.Is(err, leader.ErrPending) {
@@ -172,7 +173,7 @@ func (s *Server) specsOf(cmd fsm.Command) (specs []*tree.Spec) {
 		for _, part := range cmd.Batch {
 			specs = append(specs, s.specsOf(part)...)
 		}
-	case cmd.Type == fsm.TypeVerb && cmd.Verb.Verb == fsm.VerbRollout+string(tree.RolloutRevert):
+	case isRevert(cmd):
 		specs = append(specs, s.revertTarget(tree.TreeName(cmd.Verb.Path), cmd.Verb.Version))
 	}
 	return specs
@@ -180,15 +181,17 @@ func (s *Server) specsOf(cmd fsm.Command) (specs []*tree.Spec) {
 
 // revertTarget returns the spec that a rollback would restore, or nil if there is no such tree.
 func (s *Server) revertTarget(name string, version int) (target *tree.Spec) {
-	s.cluster.Machine().View(func(v fsm.View) {
-		t := v.Tree(name)
-		switch {
-		case t == nil:
-		case version == 0 && t.RollbackSpec() != nil:
-			target = t.RollbackSpec()
-		default:
-			target = new(previousRevision(t, version))
-		}
-	})
+	s.cluster.Machine().View(func(v fsm.View) { target = findRevertTarget(v, name, version) })
 	return target
+}
+
+func findRevertTarget(v fsm.View, name string, version int) *tree.Spec {
+	switch t := v.Tree(name); {
+	case t == nil:
+		return nil
+	case version == 0 && t.RollbackSpec() != nil:
+		return t.RollbackSpec()
+	default:
+		return new(previousRevision(t, version))
+	}
 }

@@ -44,16 +44,16 @@ func TestChangedFirstContentIsARisk(t *testing.T) {
 	w.write("media/empty/.gitkeep", nil)
 	risks, warnings := review(shop)
 	wantWords(t, risks, "the changes to ./conf,", "if the program writes", "`mounts: {/conf: ./conf}`", "volumes remove shop/conf")
-	wantWords(t, warnings, "does not get ./media/new/000, ", "91 more files")
-	if strings.Contains(risks, "./media") {
-		t.Errorf("new files are a risk: %s", risks)
+	wantWords(t, risks, "does not get ./media/new/000, ", "91 more files")
+	if warnings != "" || strings.Contains(risks, ".gitkeep") {
+		t.Errorf("got %s%s", risks, warnings)
 	}
 
 	w.write("conf", []byte("1"))
 	writeMany("prices", "2")
 	risks, _ = review(strings.NewReplacer("id: web", "id: renamed", ": /media", ": /other", "{/media:", "{/other:").Replace(shop))
 	wantWords(t, risks, "the changes to ./media/prices/000, ", "91 more files", "{/other/prices/000: ./media/prices/000}")
-	if risks, _ := review(strings.Replace(shop, "volumes:", "mounts: {/media/prices: ./media/prices}, volumes:", 1)); risks != "" {
+	if risks, _ := review(strings.Replace(shop, "volumes:", "mounts: {/media/prices: ./media/prices, /media/new: ./media/new}, volumes:", 1)); risks != "" {
 		t.Errorf("the advice was followed: %s", risks)
 	}
 }

@@ -11,18 +11,14 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// checkMoveTarget refuses a move that cannot succeed. warning is a line to add to the answer, or empty.
-func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (warning string, err error) {
-	if verb != "move" {
-		return "", nil
+// checkMoveTarget refuses a move that cannot succeed.
+func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (err error) {
+	if verb == "move" {
+		s.cluster.Machine().View(func(v fsm.View) {
+			err = cmp.Or(decide.CheckMove(v, ask.Path, ask.To), checkImageMove(v, ask.Path, ask.To))
+		})
 	}
-	s.cluster.Machine().View(func(v fsm.View) {
-		err = cmp.Or(decide.CheckMove(v, ask.Path, ask.To), checkImageMove(v, ask.Path, ask.To))
-		if text := decide.DescribeFilesLeftByMove(v, ask.Path, ask.To); text != "" {
-			warning = "\nwarning: " + text
-		}
-	})
-	return warning, err
+	return err
 }
 
 // checkImageMove refuses to move the children at and below path to a node that cannot run one of their images. It leaves an

@@ -10,7 +10,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -89,24 +88,6 @@ func describeNameChange(pool string, added, removed, absent []string) string {
 		text = textutil.JoinClauses(text, pool+" did not have "+nameWithNoun("name", absent))
 	}
 	return cmp.Or(text, pool+" is unchanged")
-}
-
-// describeDeletedNames says that the names in the named pools of some trees are deleted with them.
-func describeDeletedNames(v fsm.View, trees []string) (clauses []string) {
-	for _, name := range trees {
-		t := v.Tree(name)
-		if t == nil || t.IsDeleted() {
-			continue
-		}
-		pools := t.AllNames()
-		for _, pool := range sortedKeys(pools) {
-			if count := len(pools[pool]); count > 0 {
-				clauses = append(clauses, fmt.Sprintf("%s loses its %s, which the next apply does not bring back (to save names, run `%s` before a delete)",
-					pool, textutil.Count(count, "name", "names"), cmdline.Format("instances list", pool)))
-			}
-		}
-	}
-	return clauses
 }
 
 // describeVolumesOfNames says that the volumes of some instances outlast their removal. It must be called before the removal.

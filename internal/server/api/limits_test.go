@@ -62,7 +62,7 @@ func TestRequestsAreBounded(t *testing.T) {
 	serveWithRetries := make(chan struct{})
 	var waiting atomic.Int32
 	m.before = func(ctx context.Context) error { waiting.Add(1); <-serveWithRetries; return nil }
-	ask := "DELETE /v1/trees/t HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
+	ask := "POST /v1/nodes/none/undrain HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
 	var held []net.Conn
 	for range 512 {
 		held = append(held, rawRequest(t, addr, ask))
@@ -90,7 +90,7 @@ func TestRootGetsIn(t *testing.T) {
 	m.before = func(context.Context) error { waiting.Add(1); <-done; return nil }
 	ann := bearer("ann")
 	for range 512 {
-		r := httptest.NewRequest("DELETE", "https://127.0.0.1/v1/trees/t", nil)
+		r := httptest.NewRequest("POST", "https://127.0.0.1/v1/nodes/none/undrain", nil)
 		ann(r)
 		go m.server.Handler().ServeHTTP(httptest.NewRecorder(), r)
 	}

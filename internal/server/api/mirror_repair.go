@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/model/audit"
 )
 
@@ -47,6 +48,11 @@ func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[api
 			return nil, newProblem(http.StatusConflict, apitype.CodeRefused, "on "+s.cfg.Self.Name+", "+err.Error())
 		}
 		return s.doneAnswer("There is room to save the image of " + in.Name), nil
+	}
+	if noRoom := s.node.CheckRepair(in.Name); noRoom != nil {
+		if err := checkConfirmed(ctx, risk.ListRepairWithoutCopy(in.Name, "on "+s.cfg.Self.Name+", "+noRoom.Error())); err != nil {
+			return nil, err
+		}
 	}
 	s.log.Info("repairing a volume", "volume", in.Name, "by", requestInfoOf(ctx).rights.Name)
 	summary, err := s.node.RepairMirror(ctx, in.Name)

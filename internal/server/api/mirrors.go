@@ -156,7 +156,7 @@ func mirrorNotes(v fsm.View, next wantedVolumes) (notes []string) {
 		notes = append(notes, nameVolumes(filled)+" will be mirrored, and the children stop for the last pass of the copy")
 	}
 	if len(emptied) > 0 {
-		notes = append(notes, "warning: "+nameVolumes(emptied)+" will no longer be mirrored, and the children stop for the last pass of the copy")
+		notes = append(notes, nameVolumes(emptied)+" will no longer be mirrored, and the children stop for the last pass of the copy")
 	}
 	if len(lowered) > 0 {
 		notes = append(notes, "warning: the size in mirror is ignored for "+nameVolumes(lowered)+", because a mirror never shrinks")

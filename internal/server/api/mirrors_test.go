@@ -44,7 +44,7 @@ func TestAnswersAboutAMirror(t *testing.T) {
 	w.changeMirror(record.Assign, 1, "")
 	w.changeMirror(record.Add, 0, "")
 	wantWords(t, plan(", mirror: 1GiB"), "ignored for the volume t/data, because a mirror never shrinks")
-	wantWords(t, plan(""), "warning: the volume t/data will no longer be mirrored")
+	wantWords(t, plan(""), "the volume t/data will no longer be mirrored")
 	wantWords(t, plan(", mirror: 129GiB, backup: {schedule: manual}"), "its backups will fail once a volume has more than 128")
 	if notes := plan(", mirror: 3GiB"); strings.Contains(notes, "mirror") {
 		t.Errorf("a larger size has the notes %q", notes)

@@ -194,10 +194,16 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 		return view.Preview{}, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy, "other dry runs are still running; retry in a moment")
 	}
 	defer done()
-	p, err := view.DryRun(s.machineFor(s.stateWithoutLeader(Asked{Stale: true})), a, rights.Tree, s.ClusterTime())
+	machine := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
+	p, err := view.DryRun(machine, a, rights.Tree, s.ClusterTime())
 	if err != nil {
 		return p, s.toProblemFor(rights.Tree, err)
 	}
+	machine.View(func(v fsm.View) {
+		if cmd, err := a.Command(v); err == nil {
+			p.Risks = listRisks(v, cmd).KeepHarmful().Shorten()
+		}
+	})
 	return p, nil
 }
 

@@ -306,6 +306,9 @@ func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
 		o.Why = "" // or o.By would record it a second time
 	}
 	route, ask := request.Encode()
+	if o.Confirmation != "" {
+		route += "?" + url.Values{apitype.ParamConfirm: {o.Confirmation}}.Encode()
+	}
 	if len(o.Key) > maxKey {
 		return "", badRequest("cannot use a key of more than %d characters", maxKey)
 	}

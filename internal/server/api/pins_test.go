@@ -12,12 +12,13 @@ func TestPinToAnUnknownNodeIsRefusedByEveryWayToApply(t *testing.T) {
 	wantErrorText(t, err, want)
 }
 
-func TestMoveOfAChildThatStaysNeedsATargetAndWarnsOfItsFiles(t *testing.T) {
+func TestMoveOfAChildThatStaysNeedsATargetAndAConfirmation(t *testing.T) {
 	w := newWorld(t, 2)
 	c, ctx := w.nodes[0].client(t), t.Context()
 	must(c.Apply(ctx, "t", "name: t\nchildren: [{id: db, run: x, move_after: never, nodes: [n1]}]\n", "ann"))(t)
 	w.start("t/db", w.nodes[0], 42)
 	_, err := c.Verb(ctx, "move", "t", "")
 	wantErrorText(t, err, "`selfware-node move t/db --to NODE`")
-	wantWords(t, must(c.Verb(ctx, "move", "t/db", "n2"))(t).Message, "Files on n1 do not move")
+	_, err = c.Verb(ctx, "move", "t/db", "n2")
+	wantWords(t, wantRisks(t, err, "pin_lost")[0].String(), "files on n1 do not move", "write n2 into nodes")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/priority"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/model/applynote"
@@ -188,11 +189,15 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 		tag = fsm.Tag(*old)
 	}
 	var lostPorts map[string][]string
-	s.cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
+	var risks risk.List
+	s.cluster.Machine().View(func(v fsm.View) {
+		lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights)
+		risks = listRisksOfRevision(v, risk.Comparison{Next: *next, LostPorts: lostPorts})
+	})
 	changes = s.addChangesOfKeptCode(changes, next)
 	return apitype.Plan{
 		Tree: next.Name, New: old == nil, Tag: tag, Changes: changes,
-		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts,
+		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts, Risks: risks,
 	}, index, nil
 }
 

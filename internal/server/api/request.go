@@ -287,7 +287,8 @@ func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, p)
 		return
 	}
-	ctx := context.WithValue(r.Context(), requestInfoKey{}, requestInfo{here: r.Header.Get(headerHere) != "", rights: rights, body: r.Body})
+	info := requestInfo{here: r.Header.Get(headerHere) != "", rights: rights, body: r.Body, confirmation: takeConfirmation(r)}
+	ctx := context.WithValue(r.Context(), requestInfoKey{}, info)
 	watched := requestInfoOf(ctx).here && r.Header.Get(headerForwarded) != "" // by the node that forwards it
 	if need.kind.isLongLived() && rights.Granted && !watched {
 		var end context.CancelFunc

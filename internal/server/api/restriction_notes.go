@@ -10,13 +10,24 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// restrictionNotes warns if a file opens a URL that has allow or basic_auth now, or begins to ask for a password without HTTPS.
-func restrictionNotes(v fsm.View, next *tree.Spec) []applynote.Note {
+// plainPasswordNotes says which URLs of a file begin to ask for a password without HTTPS.
+func plainPasswordNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 	var current []site.Route
 	if t := v.Tree(next.Name); t != nil {
 		current = t.Routes()
 	}
-	return compareRestrictions(current, next.Routes())
+	return listPlainPasswords(current, next.Routes())
+}
+
+func listPlainPasswords(current, next []site.Route) (notes []applynote.Note) {
+	for _, now := range next {
+		hadPassword := func(was site.Route) bool { return was.URL == now.URL && was.BasicAuth != "" }
+		if now.BasicAuth != "" && !now.Secure && now.RedirectTo == "" && !slices.ContainsFunc(current, hadPassword) {
+			text := "the passwords for " + now.Key() + " travel unencrypted, because its url has http://"
+			notes = append(notes, applynote.Note{Code: applynote.PlainPassword, Text: text})
+		}
+	}
+	return notes[:min(len(notes), maxPortNotes)]
 }
 
 // warningsOfRollback returns the warnings for a rollback that has not been submitted yet.
@@ -28,34 +39,11 @@ func (s *Server) warningsOfRollback(verb *fsm.Verb) (note string) {
 			return
 		}
 		target, kept, _ := v.Tree(name).KeepProtections(*old) // the state machine gives the refusal
-		warnings := applynote.Texts(slices.Concat(restrictionNotes(v, &target), endedBackupNotes(v, &target)))
+		warnings := applynote.Texts(plainPasswordNotes(v, &target))
 		if len(kept) > 0 {
 			warnings = append(warnings, "the rollback keeps the current "+strings.Join(kept[:min(len(kept), maxPortNotes)], ", ")+", which only an apply changes")
 		}
 		note = strings.Join(append(warnings, keptRunNotes(v, &target)...), "; ")
 	})
 	return note
-}
-
-func compareRestrictions(current, next []site.Route) (notes []applynote.Note) {
-	for _, was := range current {
-		if was.RedirectTo != "" || !was.IsRestricted() {
-			continue
-		}
-		switch now, isServed := site.FindRoute(next, was.URL); {
-		case !isServed:
-		case was.BasicAuth != "" && now.BasicAuth == "":
-			notes = append(notes, applynote.Note{Code: applynote.URLOpened, Text: was.Key() + " no longer asks for a password"})
-		case len(was.Allow) > 0 && len(now.Allow) == 0:
-			notes = append(notes, applynote.Note{Code: applynote.URLOpened, Text: was.Key() + " is no longer restricted to the addresses in allow"})
-		}
-	}
-	for _, now := range next {
-		hadPassword := func(was site.Route) bool { return was.URL == now.URL && was.BasicAuth != "" }
-		if now.BasicAuth != "" && !now.Secure && now.RedirectTo == "" && !slices.ContainsFunc(current, hadPassword) {
-			text := "the passwords for " + now.Key() + " travel unencrypted, because its url has http://"
-			notes = append(notes, applynote.Note{Code: applynote.PlainPassword, Text: text})
-		}
-	}
-	return notes[:min(len(notes), maxPortNotes)]
 }

@@ -35,6 +35,8 @@ type requestInfo struct {
 	here   bool
 	rights access.Rights
 	body   io.Reader // see bulkBodyOf
+	// confirmation has the ids of the risks that the caller accepts.
+	confirmation string
 }
 
 type requestInfoKey struct{}

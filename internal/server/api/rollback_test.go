@@ -28,7 +28,8 @@ func beginUpdate(t *testing.T, before, after string) *world {
 	c := w.nodes[0].client(t)
 	must(c.Apply(t.Context(), "shop", shopWithWeb("v1", before), ""))(t)
 	w.start("shop/web", w.nodes[0], 42)
-	must(c.Apply(t.Context(), "shop", shopWithWeb("v2", after), ""))(t)
+	risks := must(c.Plan(t.Context(), shopWithWeb("v2", after)))(t).Risks
+	must(c.Confirm(risks).Apply(t.Context(), "shop", shopWithWeb("v2", after), ""))(t)
 	return w
 }
 

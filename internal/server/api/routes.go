@@ -53,6 +53,7 @@ func addRoute[I, O any](s *Server, k requestKind, role access.Role, route huma.O
 	route.MaxBodyBytes = k.maxBody() + 1 // readBody has already checked this
 	route.BodyReadTimeout = -1           // the body is in memory already
 	route.Extensions = map[string]any{"x-role": role}
+	declareRisk(&route)
 	s.rules[route.Method+" "+route.Path] = routeRule{kind: k, role: role, wholeCluster: isAboutWholeCluster(new(I)), hasJSONBody: hasJSONBody[I]()}
 	huma.Register(s.huma, route, func(ctx context.Context, in *I) (*O, error) {
 		rights := requestInfoOf(ctx).rights

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/model/fields"
 	"github.com/selfware/selfware/tree"
 )
@@ -89,10 +90,8 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 			return fsm.Result{}, err
 		}
 	}
-	// A command is committed even if its client goes away, so the next check must still wait for it.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxCommitWait)
+	ctx, cancel := s.detachCommit(ctx)
 	defer cancel()
-	defer context.AfterFunc(s.stopping, cancel)()
 	return commit(ctx)
 }
 
@@ -139,12 +138,13 @@ func poolHasVolumes(v fsm.View, pool string) (found bool) {
 	return found
 }
 
-// submitWithinShares submits a command. If the command can make a tree larger, it uses commitWithinShares.
-func (s *Server) submitWithinShares(ctx context.Context, cmd fsm.Command) (fsm.Result, error) {
+// submitWithinShares submits a command. If the command can make a tree larger, it uses commitWithinShares. found is as
+// in submitIfConfirmed.
+func (s *Server) submitWithinShares(ctx context.Context, cmd fsm.Command, found risk.List) (fsm.Result, error) {
 	if err := s.checkDeletionKeepsCertificates(ctx, cmd); err != nil {
 		return fsm.Result{}, err
 	}
-	submit := func(ctx context.Context) (fsm.Result, error) { return s.cluster.Submit(ctx, cmd) }
+	submit := func(ctx context.Context) (fsm.Result, error) { return s.submitIfConfirmed(ctx, cmd, found) }
 	switch specs := s.specsOf(cmd); {
 	case len(specs) > 0: // a caller with rights for one tree cannot apply more than one file
 		isOperator := requestInfoOf(ctx).rights.Role < access.Admin

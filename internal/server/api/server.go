@@ -41,6 +41,7 @@ type Server struct {
 	overviews    overviewCache
 	examinations examinations
 	scopedTrees  scopedTrees
+	riskLocks    treeLocks // see submitIfConfirmed
 	judge        *judge.Judge
 	// claimingURLs is held while a caller with rights for one tree applies a file with URLs.
 	claimingURLs chan struct{}
@@ -59,7 +60,7 @@ func New(cluster Cluster, node LocalNode, shipping *leader.Coordinator, cfg Conf
 	s := &Server{
 		cfg: cfg, cluster: cluster, node: node, shipping: shipping,
 		log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]routeRule),
-		capacity: newCapacity(cfg.MaxStreams),
+		capacity: newCapacity(cfg.MaxStreams), riskLocks: newTreeLocks(),
 		auth: authState{
 			recency:    replicaRecency{started: time.Now(), comparing: make(chan struct{}, 1)},
 			usedGrants: make(chan string, 16),

@@ -55,6 +55,7 @@ type setup struct {
 	Exec         func(context.Context, tree.Ref, execstream.Command) (execstream.Process, error)
 	Usage        func() *usage.Sample
 	Disks        func() diskreport.NodeDisks
+	Notices      []notice.Notice
 	MirrorReport func(node string, mirrorID uint64) (steps.Report, bool)
 	RepairMirror func(context.Context, string) (string, error)
 }
@@ -188,7 +189,7 @@ func (n fakeNode) Disks() diskreport.NodeDisks   { return n.setup.Disks() }
 
 func (fakeNode) LogNames(context.Context, string) ([]string, error) { return nil, nil }
 func (fakeNode) Network() netmap.Faults                             { return netmap.Faults{} }
-func (fakeNode) Notices() []notice.Notice                           { return nil }
+func (n fakeNode) Notices() []notice.Notice                         { return n.setup.Notices }
 func (fakeNode) WriteMetrics(*metrics.Writer)                       {}
 func (fakeNode) MirrorImages(string) []steps.Report                 { return nil }
 func (fakeNode) CheckRepair(string) error                           { return errNoMirrors }

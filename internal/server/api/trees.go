@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -43,6 +44,9 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
 	notes := make([][]applynote.Note, len(trees))
 	for i := range trees {
+		if err := checkDatabasesRunOnce(trees[i]); err != nil {
+			return nil, err
+		}
 		s.adoptRules(&trees[i])
 		encrypted, err := s.encryptValuesToApply(ctx, &trees[i])
 		if err != nil {
@@ -84,6 +88,14 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 func (s *Server) checkPlacement(check func(fsm.View, *tree.Spec) error, next *tree.Spec) (err error) {
 	s.cluster.Machine().View(func(v fsm.View) { err = check(v, next) })
 	return err
+}
+
+// checkDatabasesRunOnce refuses a tree file in which two servers of a database would write to the same files.
+func checkDatabasesRunOnce(file tree.Spec) error {
+	if err := wellknown.CheckDatabasesRunOnce(file); err != nil {
+		return badRequest("%v", err)
+	}
+	return nil
 }
 
 // describeDeleted says that the trees are being deleted, or returns "" if there are none.
@@ -205,9 +217,8 @@ func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, others map[str
 			applynote.WithCode(applynote.Ports, s.portNotes(v, next, others)...),
 			applynote.WithCode(applynote.Ports, closedListenNotes(v, next)...),
 			level9RuleNotes(v, next),
-			restrictionNotes(v, next),
+			plainPasswordNotes(v, next),
 			applynote.WithCode(applynote.Volumes, volumeNotes(v, next)...),
-			endedBackupNotes(v, next),
 			applynote.WithCode(applynote.KeptRun, keptRunNotes(v, next)...),
 			applynote.WithCode(applynote.Hosts, s.urlNotes(v, next, requestInfoOf(ctx).rights)...),
 			s.pauseNotes(v, next),

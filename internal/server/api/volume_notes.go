@@ -62,8 +62,7 @@ func (s *Server) volumeNote(describe func(fsm.View) string) (note string) {
 	return note
 }
 
-// deleteNote names the volumes, backups and secrets that remain when trees are deleted, and counts the names in
-// pools that do not. It must be called before the delete.
+// deleteNote names the volumes, backups and secrets that remain when trees are deleted. It must be called before the delete.
 func (s *Server) deleteNote(trees ...string) string {
 	return s.volumeNote(func(v fsm.View) string {
 		var clauses, backups, secrets []string
@@ -95,7 +94,7 @@ func (s *Server) deleteNote(trees ...string) string {
 		if slices.ContainsFunc(v.BackupSets(), hasRepository) {
 			clauses = append(clauses, "backups in a repository always stay")
 		}
-		return textutil.JoinClauses(append(describeDeletedNames(v, trees), clauses...)...)
+		return textutil.JoinClauses(clauses...)
 	})
 }
 

@@ -142,6 +142,9 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 	if err := checkRevisionMessage(in.Message); err != nil {
 		return nil, err
 	}
+	if err := checkDatabasesRunOnce(tree); err != nil && !in.Compose { // the conversion has its own check, which a project can turn off
+		return nil, err
+	}
 	s.adoptRules(&tree)
 	encrypted, err := s.encryptValuesToApply(ctx, &tree)
 	if err != nil {
@@ -215,8 +218,7 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	if err := checkRestartMode(verb, in.Body); err != nil {
 		return nil, err
 	}
-	warning, err := s.checkMoveTarget(verb, in.Body)
-	if err != nil {
+	if err := s.checkMoveTarget(verb, in.Body); err != nil {
 		return nil, err
 	}
 	cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{
@@ -224,7 +226,7 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	}}
 	what := verb + " of " + in.Body.Path + " is accepted"
 	if in.Body.Group {
-		return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string { return s.describeGroupResult(r, what) + warning })
+		return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string { return s.describeGroupResult(r, what) })
 	}
 	var volumes volumeMove
 	if verb == "move" {
@@ -233,7 +235,7 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	var namesCaller bool
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
 		namesCaller = slices.ContainsFunc(r.Decisions, func(d tree.Decision) bool { return d.Cause.Kind == tree.CauseOperator })
-		return volumes.addToAnswer(cmp.Or(describeTurns(verb, in.Body.Path, r.Decisions), s.describeResult(r, what)), in.Body) + warning
+		return volumes.addToAnswer(cmp.Or(describeTurns(verb, in.Body.Path, r.Decisions), s.describeResult(r, what)), in.Body)
 	})
 	if err == nil && verb == "move" && !namesCaller { // it has begun or cancelled a move of volumes
 		s.recordAction(ctx, in.Written, audit.Move, in.Body.Path)
@@ -301,6 +303,11 @@ func (s *Server) undrainNode(ctx context.Context, in *nodeInput) (*answer[apityp
 }
 
 func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[apitype.Done], error) {
+	if in.Body == nil || !in.Body.Stolen {
+		if err := s.checkNoStrandedCopies(in.Node); err != nil {
+			return nil, err
+		}
+	}
 	if in.Body != nil && len(in.Body.Lose) > 0 {
 		return s.removeNodeWithVolumes(ctx, in)
 	}

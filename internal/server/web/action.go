@@ -101,7 +101,7 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 			q.Notice = (&page{names: view.NamesFor(v, who.Rights.Tree), rights: who.Rights}).warnAboutRevision(t, q.Version)
 		}
 	})
-	q.Rounds = summarizeRounds(q.Preview)
+	q.Rounds, q.Confirmation = summarizeRounds(q.Preview), view.FormatConfirmation(q.Preview.Risks)
 	return q, true
 }
 
@@ -205,7 +205,7 @@ func (d *Dashboard) performAction(w http.ResponseWriter, r *http.Request, who Vi
 		http.Redirect(w, r, q.Back(), http.StatusSeeOther)
 		return
 	case q.Refused != "":
-	case form.Get("command") != q.Preview.Command || q.Preview.Stops > shown+shown/10:
+	case form.Get("command") != q.Preview.Command || q.Preview.Stops > shown+shown/10 || form.Get("risks") != q.Confirmation:
 		q.Notice = "Nothing was done: the effect has changed since it was shown. Check it again."
 	case q.Typed() && strings.ReplaceAll(strings.TrimSpace(form.Get("typed")), ",", "") != strconv.Itoa(shown):
 		q.Notice = "Nothing was done: type the number of children that stop."

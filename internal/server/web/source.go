@@ -63,6 +63,8 @@ type LogLine struct {
 type Order struct {
 	view.Action
 	Key, Why string
+	// Confirmation accepts the risks that the dialog has shown.
+	Confirmation string
 }
 
 // Viewer is the user who requests a page.

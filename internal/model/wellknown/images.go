@@ -1,4 +1,4 @@
-package composedata
+package wellknown
 
 import (
 	"path"
@@ -38,9 +38,9 @@ const (
 	NewPostgresVolume = "/var/lib/postgresql"
 )
 
-// KnownVolumes returns the VOLUMEs of an image, or nil if the image is not known. A tag without a version stands for
+// ImageVolumes returns the VOLUMEs of an image, or nil if the image is not known. A tag without a version stands for
 // the newest version.
-func KnownVolumes(image string) []string {
+func ImageVolumes(image string) []string {
 	owner, name, tag := splitImageName(image)
 	switch {
 	case strings.HasPrefix(owner, "bitnami"): // these images have the usual names, but other folders

@@ -28,11 +28,11 @@ func TestTokenDeploysATreeWithARepository(t *testing.T) {
 		{"trees/shop", shopWith(stored + ", env: {A: b}"), 200, "Applied"},
 		{"secrets/shop/key", "mine", 403, "backup.env"},
 		{"secrets/shop/other", "mine", 200, "is set"},
-		{"trees/shop", shopWith("backup: {schedule: '@daily'}"), 200, "shop/data will no longer be stored in a repository"},
+		{"trees/shop", shopWith("backup: {schedule: '@daily'}"), 200, "Applied"},
 		{"secrets/shop/key", "mine", 403, "backup.env"}, // a rollback would give it to restic
 		{"trees/shop", shopWith(stored), 403, "backup.to"},
-		{"trees/shop", shopWith("backup: {schedule: manual}"), 200, "no longer be backed up on a schedule"},
-		{"trees/shop", shopWith("env: {A: c}"), 200, "shop/data will no longer be backed up"},
+		{"trees/shop", shopWith("backup: {schedule: manual}"), 200, "Applied"},
+		{"trees/shop", shopWith("env: {A: c}"), 200, "Applied"},
 	} {
 		if code, body := ask("PUT", "/v1/"+step.path, step.body); code != step.code || !strings.Contains(body, step.want) {
 			t.Errorf("%+v: %d %s", step, code, body)
