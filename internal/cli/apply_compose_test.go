@@ -21,7 +21,7 @@ services:
 		backup, pause, failover = "no backup", "note: web stops before", "If a machine is lost"
 	)
 	l := startLive(t, nil)
-	result := regexp.MustCompile(fmt.Sprintf(`(?s)shop/web is published .* %s:%d\n.*tree shop is running`, l.Nodes[0].IP, l.Block.Port(1)))
+	address := regexp.MustCompile(fmt.Sprintf(`(?s)shop/web is published .* %s:%d\n.*tree shop is running`, l.Nodes[0].IP, l.Block.Port(1)))
 	for _, step := range []struct {
 		keys   string
 		advice []string
@@ -32,8 +32,8 @@ services:
 		{"run: sleep 98, volumes: [a, b]", []string{backup, failover}},
 	} {
 		r := runBinary(t, l.dir, fmt.Sprintf(file, l.Block.Port(0), l.Block.Port(1), step.keys), "apply", "-", "--wait", "--stable-for", "0s", "--data", l.data)
-		if r.code != 0 || !result.MatchString(r.out) {
-			t.Errorf("%s: exit code %d, or no address before the result:\n%s%s", step.keys, r.code, r.out, r.err)
+		if isChanged := !strings.Contains(r.out, "no changes"); r.code != 0 || address.MatchString(r.out) != isChanged {
+			t.Errorf("%s: exit code %d; the address should come before the result: %t\n%s%s", step.keys, r.code, isChanged, r.out, r.err)
 		}
 		for _, advice := range []string{backup, pause, failover} {
 			if want := slices.Contains(step.advice, advice); strings.Contains(r.out+r.err, advice) != want {

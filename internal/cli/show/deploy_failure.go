@@ -56,7 +56,7 @@ func (t *settlingTree) updateError() error {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), t.formatResult(result), "next:   "+next)
 	}
 	if isHalted(r) && !r.Paused && r.Migration == "" {
-		result += "; " + Clean(t.failedUpdate.path) + " still has the change that failed" + t.describeOthersOnTrial()
+		result += "; the instance that failed still has the change" + t.describeOthersOnTrial()
 	}
 	return t.failureReport(t.failedUpdate, result, next)
 }

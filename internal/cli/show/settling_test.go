@@ -140,7 +140,7 @@ func TestReportOfAHaltedUpdateSaysWhereTheChangeStays(t *testing.T) {
 				return rolls(status, 0, "shop/a failed"), nil
 			}
 			err := w.Settle(t.Context(), "shop")
-			if err == nil || strings.Contains(err.Error(), "shop/a still has the change that failed") != want {
+			if err == nil || strings.Contains(err.Error(), "the instance that failed still has the change") != want {
 				t.Errorf("%s: the report is: %v", status, err)
 			}
 		})

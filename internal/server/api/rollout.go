@@ -2,8 +2,8 @@ package api
 
 import (
 	"context"
+	"math"
 	"net/http"
-	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
@@ -24,7 +24,7 @@ func (p *stateReader) rolloutStatus(t *core.Tree) *apitype.Rollout {
 		Status: string(r.Phase), Done: r.Done, Total: r.Total, By: r.By, Why: p.names.replaceIDs(r.Why),
 		Trying: r.Trying[:min(len(r.Trying), maxListedPaths)], Paused: r.Paused, Canary: r.Canary, OnlySecrets: r.OnlySecrets,
 		Migration: r.Migration, Correction: r.Correction, SuspectNodes: p.reports.NodesAwaitedByUpdate(p.v, t),
-		SecondsLeft: int(t.EstimateRollout().Round(time.Second).Seconds()),
+		SecondsLeft: int(math.Ceil(t.EstimateRollout().Seconds())),
 	}
 	if r.Next > 0 {
 		at := p.wallTime(r.Next)
