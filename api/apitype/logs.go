@@ -9,6 +9,7 @@ const (
 	LogStart     = "start"
 	LogElsewhere = "elsewhere"
 	LogEnd       = "end"
+	LogMissing   = "missing"
 )
 
 // LogLine is one line of a child's output. Fields other than Stream and Text are set only if details
@@ -22,8 +23,8 @@ type LogLine struct {
 	Run    int       `json:"run,omitempty"`    // counts from 1: on its node for a worker, in the whole cluster for a job
 	Epoch  uint64    `json:"epoch,omitempty"`  // SELFWARE_EPOCH of that run
 	// Event is set if the line is not output, but marks that a run starts, sends its output elsewhere,
-	// or ends.
-	Event string `json:"event,omitempty" enum:"start,elsewhere,end"`
+	// or ends. "missing" tells a follower that lines may be missing, and Text says why.
+	Event string `json:"event,omitempty" enum:"start,elsewhere,end,missing"`
 	// Partial is true if the line is incomplete. The next line from the same source continues it.
 	Partial bool `json:"partial,omitempty"`
 }

@@ -2,6 +2,7 @@ package client
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,6 +38,11 @@ type LogOptions struct {
 	Grep  string // a regular expression
 	// Details asks for all fields of apitype.LogLine, and for the lines with an Event or with Partial.
 	Details bool
+
+	// Await, with Follow, keeps trying if the child has no log yet or its node is unreachable.
+	Await bool
+	// From, with Follow, replaces the tail: Logs begins with the run that this decision is about. It implies Await.
+	From *apitype.Event
 }
 
 func (o LogOptions) toQuery(path string) url.Values {
@@ -64,9 +70,11 @@ func (o LogOptions) toQuery(path string) url.Values {
 
 // Logs calls fn for each line of a child's output. With Follow it continues until ctx ends
 // (with its error) or fn fails (with that error). If the child moves to another node, Logs
-// continues there. After a lost connection it continues where it was.
+// continues there. After a lost connection it continues where it was, and also reads the nodes
+// on which the child has run meanwhile. If it cannot get some lines, and Details is set, fn
+// receives a line with the event apitype.LogMissing.
 func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(apitype.LogLine) error) error {
-	l := logFollower{c: c, path: path, opt: opt, fn: fn}
+	l := logFollower{c: c, path: path, opt: opt, fn: fn, node: opt.Node}
 	if !opt.Follow {
 		return unwrapPermanent(l.readLog(ctx, opt))
 	}
@@ -87,8 +95,10 @@ type logFollower struct {
 	node string // the node whose log was read last
 	text []byte // the parts of the current line received so far
 
-	began    time.Time               // of the first answer, by its node's clock, rounded down to the second
-	progress map[string]*logProgress // by node
+	progress map[string]*logProgress // by node; nil until following has begun
+	trail    childTrail
+	// beforeEpoch, if set, ends the current answer at the first line of that run or of a later run.
+	beforeEpoch uint64
 }
 
 // logMessage is one line of an answer in JSON: a line of the log, or an error.
@@ -111,43 +121,84 @@ func (l *logFollower) readLog(ctx context.Context, opt LogOptions) error {
 
 // followOnce follows the log until the connection breaks or the child moves.
 func (l *logFollower) followOnce(ctx context.Context) (began bool, err error) {
-	opt := l.opt
-	if l.progress != nil {
-		opt = l.progress[l.node].prepareResume(opt)
+	if l.progress == nil {
+		return l.beginFollowing(ctx)
 	}
-	res, r, err := l.openLog(ctx, opt)
-	if err != nil {
+	res, r, err := l.openLog(ctx, l.progressOn(l.node).prepareResume(l.opt))
+	switch {
+	case isLogAbsent(err) && l.opt.Node == "":
+		_, err = l.catchUp(ctx, "")
+		return false, err
+	case isLogAbsent(err) && l.awaitsLog():
+		return false, nil
+	case err != nil:
 		return false, err
 	}
 	defer res.Body.Close()
-	switch node := res.Header.Get(apitype.HeaderNode); {
-	case l.progress == nil:
-		l.began, _ = http.ParseTime(res.Header.Get("Date"))
-		l.node, l.progress = node, map[string]*logProgress{node: newLogProgress(l.began)}
-		if opt.All {
-			l.progress[node] = newLogProgress(opt.Since)
+	if l.opt.Node == "" {
+		expected, node := l.node, res.Header.Get(apitype.HeaderNode)
+		hasRead, err := l.catchUp(ctx, node)
+		l.node = node
+		if err != nil || hasRead || node != expected { // the answer does not begin at the right line
+			return err == nil, err
 		}
-	case node != l.node:
-		res.Body.Close()
-		return true, l.switchToNode(ctx, node)
 	}
 	return true, l.readLines(res, r)
 }
 
-// switchToNode reads the rest of the log on the previous node, unless the cluster cannot get it. The next request is for the
-// lines on the new node.
-func (l *logFollower) switchToNode(ctx context.Context, node string) error {
-	rest := l.progress[l.node].prepareResume(l.opt)
-	rest.Follow, rest.Node = false, l.node
-	err := l.readLog(ctx, rest)
-	if _, isProblem := errors.AsType[*apitype.Problem](err); err != nil && !isProblem {
-		return err
+// beginFollowing is the first attempt of followOnce. It sends the tail.
+func (l *logFollower) beginFollowing(ctx context.Context) (began bool, err error) {
+	if l.opt.From != nil {
+		l.trail, l.progress = newTrailFrom(l.opt.From), make(map[string]*logProgress)
+		return true, nil
 	}
-	l.node = node
+	l.trail = l.findChild(ctx)
+	res, r, err := l.openLog(ctx, l.opt)
+	if err != nil && (!l.opt.Await || isPermanent(err) && !hasCode(err, apitype.CodeNotFound)) {
+		return false, err
+	}
+	l.node = cmp.Or(l.node, l.trail.startNode)
+	if err == nil {
+		defer res.Body.Close()
+		l.node = cmp.Or(l.opt.Node, res.Header.Get(apitype.HeaderNode))
+		l.trail.began, _ = http.ParseTime(res.Header.Get("Date"))
+	}
+	l.progress, l.trail.unfinished = make(map[string]*logProgress), append(l.trail.unfinished, l.node)
+	switch {
+	case l.opt.All:
+		l.progress[l.node] = newLogProgress(l.opt.Since)
+	case err == nil:
+		l.progress[l.node] = newLogProgress(l.trail.began)
+	}
+	if err != nil {
+		return true, nil
+	}
+	return true, l.readLines(res, r)
+}
+
+func (l *logFollower) awaitsLog() bool { return l.opt.Await || l.opt.From != nil }
+
+// isLogAbsent reports whether a child has no log at the moment: it has not started on its node yet, has been removed, or has
+// become a supervisor.
+func isLogAbsent(err error) bool {
+	return hasCode(err, apitype.CodeNotFound) || hasCode(err, apitype.CodeBadRequest)
+}
+
+func hasCode(err error, code string) bool {
+	p, isProblem := errors.AsType[*apitype.Problem](err)
+	return isProblem && p.Code == code
+}
+
+// progressOn returns the progress on a node. On a node that has not been read yet, it begins with the first followed run.
+func (l *logFollower) progressOn(node string) *logProgress {
 	if l.progress[node] == nil {
-		l.progress[node] = newLogProgress(l.began)
+		l.progress[node] = newLogProgress(l.trail.began)
+		if l.trail.firstEpoch != 0 {
+			l.progress[node] = newLogProgress(l.trail.began.Add(-maxClockSkew))
+			l.progress[node].firstEpoch = l.trail.firstEpoch
+		}
 	}
-	return nil
+	return l.progress[node]
 }
 
 func (l *logFollower) readLines(res *http.Response, r *bufio.Reader) error {
@@ -161,7 +212,11 @@ func (l *logFollower) readLines(res *http.Response, r *bufio.Reader) error {
 func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
 	const accept = logstream.ContentType + ", application/json"
 	opt.Details = opt.Details || l.opt.Follow // a follower needs the times of the lines to resume
-	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), accept: accept, read: true})
+	query := opt.toQuery(l.path)
+	if l.progress != nil {
+		query.Set("resumes", "true")
+	}
+	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: query, accept: accept, read: true})
 }
 
 func (l *logFollower) readBinaryLines(r io.Reader) error {
@@ -228,7 +283,13 @@ func (l *logFollower) decodeJSONLine(text string) error {
 }
 
 func (l *logFollower) deliverLine(line apitype.LogLine) error {
-	if l.opt.Follow {
+	switch {
+	case line.Event == apitype.LogMissing && !l.opt.Details:
+		return nil
+	case line.Event == apitype.LogMissing:
+	case l.beforeEpoch != 0 && line.Epoch >= l.beforeEpoch:
+		return errLaterRun
+	case l.opt.Follow:
 		var isNew bool
 		line, isNew = l.progress[l.node].takeNewText(line, l.opt.Details)
 		if !isNew {

@@ -16,6 +16,7 @@ type logProgress struct {
 	began          time.Time // older lines are wanted only as a tail; it may be up to a second early
 	oldest, newest time.Time // of the tail's first line and of the last line; began if there is none
 	sources        map[string]*sourceProgress
+	firstEpoch     uint64 // the lines of earlier runs are not wanted
 }
 
 // logPosition is a place in one source. Lines that reached the node together have the same time, and size counts their
@@ -60,6 +61,9 @@ func (p *logProgress) prepareResume(opt LogOptions) LogOptions {
 // takeNewText returns the part of a line that has not been delivered, and reports whether there is any. The line must have
 // details. Unless the caller wants them too, they are removed.
 func (p *logProgress) takeNewText(line apitype.LogLine, wantsDetails bool) (_ apitype.LogLine, isNew bool) {
+	if line.Epoch != 0 && line.Epoch < p.firstEpoch {
+		return line, false
+	}
 	if len(p.sources) == 0 && !line.Time.IsZero() && line.Time.Before(p.oldest) {
 		p.oldest = line.Time
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/tree"
 )
 
 var logBegan = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -33,6 +34,10 @@ func followOverBreak(t *testing.T, opt LogOptions, first, whole []apitype.LogLin
 	answers := make(chan []apitype.LogLine, 1)
 	answers <- first
 	c := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/why" {
+			_ = json.NewEncoder(w).Encode(apitype.Why{Decisions: []tree.Decision{{Node: "n1"}}})
+			return
+		}
 		var lines []apitype.LogLine
 		select {
 		case lines = <-answers:

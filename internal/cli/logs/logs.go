@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"regexp"
 	"slices"
@@ -33,8 +32,6 @@ const (
 	maxFollowedLogs = 100
 	// maxParallelReads is how many logs are requested at a time without --follow.
 	maxParallelReads = 8
-	// rescanInterval is how often a followed tree is searched for newly started children.
-	rescanInterval = 2 * time.Second
 	// mergeDelay is how long the first lines of followed logs are buffered, so that they can be merged
 	// by time.
 	mergeDelay = 400 * time.Millisecond
@@ -52,7 +49,7 @@ func Command() *cli.Command {
 		Name: "logs", Usage: "print the output of programs, from any node of the cluster", ArgsUsage: "PATH...",
 		Description: "   PATH is a child, a supervisor or a tree. The lines of several children are merged by time and\n   labelled with their path.\n" +
 			"   With --since, --run or --grep, all matching lines are printed unless you give -n.\n" +
-			"   Lines from nodes where a child ran earlier are included, and so are instances that are gone.\n   With -f, that needs --since or --grep.",
+			"   Lines from nodes where a child ran earlier are included, and so are instances that are gone.\n   With -f, the earlier lines need --since or --grep.",
 		Flags: []cli.Flag{
 			flags.Follow("print new lines as they are written"),
 			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "print the last `N` lines of each child", DefaultText: "100 lines each of stdout and stderr"},
@@ -258,7 +255,7 @@ func (r logReader) printWorkerLogs(names []string) error {
 	case !r.opt.Follow:
 		return r.printMerged(workers, earlier)
 	}
-	return signals.IgnoreIfInterrupted(r.c, r.followLogs(names, workers))
+	return signals.IgnoreIfInterrupted(r.c, r.followLogs(names, slices.Concat(workers, parents)))
 }
 
 // resolveWorkers returns the paths of the workers that the names stand for, without duplicates. If some
@@ -313,38 +310,6 @@ func (r logReader) printMerged(workers []string, earlier earlierResult) error {
 		return first
 	}
 	return explainUnreachableLogs(errors.Join(r.out.flushMerged(), errors.Join(errs...)))
-}
-
-// followLogs follows the logs of all workers at once, including workers that start later.
-func (r logReader) followLogs(names, workers []string) error {
-	ctx, cancel := context.WithCancelCause(r.c.Context)
-	var all sync.WaitGroup
-	defer all.Wait()
-	defer cancel(nil)
-	all.Go(func() { r.flushAfterDelay(ctx, cancel) })
-	reading, done := make(map[string]bool), make(chan string, maxFollowedLogs)
-	for {
-		for len(done) > 0 {
-			delete(reading, <-done)
-		}
-		for _, path := range workers {
-			if reading[path] || len(reading) >= maxFollowedLogs {
-				continue
-			}
-			reading[path] = true
-			all.Go(func() {
-				var p *apitype.Problem
-				if err := r.streamLog(ctx, cancel, path); errors.As(err, &p) && p.Status < http.StatusNotFound {
-					cancel(err) // the request is invalid or not allowed; after other errors the next scan tries again
-				}
-				done <- path
-			})
-		}
-		if !wait.Sleep(ctx, rescanInterval) {
-			return context.Cause(ctx)
-		}
-		workers, _, _ = r.resolveWorkers(ctx, names)
-	}
 }
 
 // noteFailedUpdate tells a person who reads a child's log that a failed update of the child ran on

@@ -74,6 +74,11 @@ func (p *logPrinter) printLine(l pathLine) error {
 		}
 		return p.json.Encode(l)
 	}
+	if l.Event == apitype.LogMissing {
+		err := p.output.flush() // earlier lines come before the warning
+		fmt.Fprintf(p.c.App.ErrWriter, "warning: lines of %s may be missing: %s\n", show.Clean(l.Path), show.Clean(l.Text))
+		return err
+	}
 	if l.Event == apitype.LogElsewhere && !p.text.Timestamps && !p.notedElsewhere[l.Path] {
 		p.notedElsewhere[l.Path] = true
 		_ = p.output.flush() // earlier lines come before the notice; the next write returns an error again

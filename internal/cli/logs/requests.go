@@ -46,6 +46,9 @@ func showRequests(c *cli.Context, cl *client.Client, opt client.LogOptions) erro
 		if err != nil && c.Context.Err() == nil {
 			return err
 		}
+		if len(requests) == maxRequestLines && len(seen) > 0 && !seen[requests[0]] {
+			fmt.Fprintf(c.App.ErrWriter, "warning: requests may be missing: more than %d have arrived since the last ones were read\n", maxRequestLines)
+		}
 		earlier := seen
 		seen = make(map[site.Request]bool, len(requests))
 		for _, r := range requests {

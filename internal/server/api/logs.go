@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -56,12 +57,13 @@ type logsInput struct {
 	Epoch   uint64    `query:"epoch" doc:"Only the run with this epoch"`
 	Grep    string    `query:"grep" maxLength:"1024" doc:"Only lines that match this regular expression (RE2)"`
 	Details bool      `query:"details" doc:"Add the time, source and run to each line, and include unfinished lines and the start and end of each run"`
+	Resumes bool      `query:"resumes" doc:"With details and since: send a line with the event missing if later lines may have been deleted"`
 }
 
 func (in *logsInput) toLogOptions() (opt logs.Options, err error) {
 	opt = logs.Options{
 		Follow: in.Follow, Tail: in.Tail, Stream: in.Stream,
-		Last: in.Last, All: in.All, Since: in.Since, Run: in.Run, Epoch: in.Epoch, Details: in.Details,
+		Last: in.Last, All: in.All, Since: in.Since, Run: in.Run, Epoch: in.Epoch, Details: in.Details, Resumes: in.Resumes,
 	}
 	if in.Tail == 0 {
 		opt.Tail = -1
@@ -241,15 +243,23 @@ func formatFirstWorkers(t *core.Tree, path string) string {
 	return strings.Join(paths, ", ")
 }
 
-// hasChildMovedAway reports whether a child is placed on another node, according to this node's replica.
-func (s *Server) hasChildMovedAway(path string) (gone bool) {
+// hasChildMovedAway reports whether a child is placed on another node, according to this node's replica. That is also so if it
+// has been there since its run with the epoch known. It returns the child's epoch, for the next call.
+func (s *Server) hasChildMovedAway(path string, known tree.Epoch) (gone bool, epoch tree.Epoch) {
+	isElsewhere := func(node string) bool { return node != "" && node != s.cfg.Self.ID }
+	epoch = known
 	s.cluster.Machine().View(func(v fsm.View) {
-		if t := v.Tree(tree.TreeName(path)); t != nil {
-			st, ok := t.Child(path)
-			gone = ok && st.Node != "" && st.Node != s.cfg.Self.ID
+		t := v.Tree(tree.TreeName(path))
+		if t == nil {
+			return
+		}
+		st, _ := t.Child(path)
+		gone, epoch = isElsewhere(st.Node), cmp.Or(st.Epoch, known)
+		if !gone && known != 0 && epoch != known {
+			gone = slices.ContainsFunc(t.History(path), func(d tree.Decision) bool { return d.Epoch > known && isElsewhere(d.Node) })
 		}
 	})
-	return gone
+	return gone, epoch
 }
 
 // sendLogs writes the lines of a log to a client. An error is sent as a normal error answer if nothing
@@ -304,9 +314,11 @@ func letReaderPause(ctx context.Context, w http.ResponseWriter) (end func()) {
 
 // cancelWhenChildMoves ends a followed log when its child has moved to another node.
 func (s *Server) cancelWhenChildMoves(ctx context.Context, cancel context.CancelCauseFunc, path string) {
-	for {
+	for known := tree.Epoch(0); ; {
 		changed := s.cluster.Watch()
-		if s.hasChildMovedAway(path) {
+		gone, epoch := s.hasChildMovedAway(path, known)
+		known = epoch
+		if gone {
 			cancel(errChildMoved)
 			return
 		}

@@ -23,6 +23,9 @@ const (
 	EventEnd       = "end"
 )
 
+// EventMissing is the event of a line that is not stored. It tells a follower that lines were deleted before it could read them.
+const EventMissing = "missing"
+
 const (
 	// maxMarksFileSize is the size at which the file of marks is rotated, in bytes.
 	maxMarksFileSize = 256 << 10

@@ -21,6 +21,7 @@ type cursor struct {
 	incompleteSince time.Time // when the line was first found without its newline
 	skip            int       // how many matching lines to skip, because they come before the tail
 	trimmed         bool      // the start of the first file has been checked for a broken character
+	mayLackFiles    bool      // rotation may have deleted files before the cursor could open them
 }
 
 // openNewerFiles opens the files with these numbers, except those that are not newer than c's newest
@@ -34,9 +35,13 @@ func (c *cursor) openNewerFiles(numbers []int) error {
 		if err != nil {
 			return err
 		}
-		if seg != nil {
-			c.segments = append(c.segments, seg)
+		if seg == nil {
+			continue
 		}
+		if n := len(c.segments); n == 0 || seg.generation > c.segments[n-1].generation+1 {
+			c.mayLackFiles = c.mayLackFiles || c.file.log.isLastKept(i)
+		}
+		c.segments = append(c.segments, seg)
 	}
 	return nil
 }
@@ -57,6 +62,13 @@ func (c *cursor) dropReadSegmentsAndExtendLast() (current bool) {
 		last.refreshLimits(c.file)
 	}
 	return last.generation == c.file.generation
+}
+
+// beginsAfter reports whether the first line of c is newer than t. Call it before c is read.
+func (c *cursor) beginsAfter(t time.Time) bool {
+	defer c.rewindToSegment(0)
+	c.readLine()
+	return c.record.arrivalTime().After(t)
 }
 
 // rewindToSegment moves c to the start of the segment with this index.

@@ -499,3 +499,29 @@ func TestTailOfAProgram(t *testing.T) {
 		t.Errorf("the log has %d bytes", len(got))
 	}
 }
+
+func TestSlowFollowerLearnsOfDeletedFiles(t *testing.T) {
+	g := newRig(t, t.TempDir(), 1000, 2)
+	g.write("c", "stdout", "first\nsecond\n")
+	f := g.followed("c", Options{Stream: "stdout", Details: true})
+	first := f.next() // the follower now waits to deliver the second line
+	g.write("c", "stdout", count(1, 100))
+	missing := 0
+	for l := f.next(); l.Text != fmt.Sprintf("%099d", 100); l = f.next() {
+		if l.Event == EventMissing {
+			missing++
+		}
+	}
+	if missing != 1 {
+		t.Errorf("%d lines say that files are missing, want 1", missing)
+	}
+	for _, c := range []struct {
+		opt  Options
+		want bool
+	}{{Options{Since: first.Time, Resumes: true}, true}, {Options{Since: first.Time}, false}, {Options{Since: time.Now(), Resumes: true}, false}} {
+		c.opt.All, c.opt.Details = true, true
+		if got := strings.Contains(strings.Join(g.read("c", c.opt), "\n"), "rotated faster"); got != c.want {
+			t.Errorf("%+v: the log says that files are missing: %v", c.opt, got)
+		}
+	}
+}

@@ -49,6 +49,8 @@ type Options struct {
 	// Details fills in all fields of Line. If Grep is nil, it also adds marks (unless Stream selects one
 	// stream) and, with Follow, incomplete lines whose end is slow to arrive.
 	Details bool
+	// Resumes says that a follower has read the log up to Since.
+	Resumes bool
 }
 
 // Line is one line of a log, without its newline.
@@ -60,7 +62,7 @@ type Line struct {
 	Time    time.Time // when the line began to arrive; if that is unknown, Time, Run and Epoch are zero
 	Run     int
 	Epoch   uint64
-	Event   string // for a mark: EventStart, EventElsewhere or EventEnd
+	Event   string // for a mark: EventStart, EventElsewhere, EventEnd or EventMissing
 	Partial bool   // the next Line of this source continues it
 }
 
@@ -70,7 +72,8 @@ type Line struct {
 //
 // With Follow, Read then emits new lines as they arrive, across rotations and new streams. It returns
 // ctx's error when ctx ends, nil when the store is stopped, and emit's error if emit fails. A follower
-// that is slower than the rotation misses the files that have been deleted.
+// that is slower than the rotation misses the files that have been deleted. With Details, it then gets
+// a line with EventMissing.
 func (ls *Store) Read(ctx context.Context, name string, opt Options, emit func(Line) error) error {
 	if err := CheckName(name); err != nil {
 		return fmt.Errorf("cannot read logs: %v", err)
@@ -93,6 +96,12 @@ func (ls *Store) Read(ctx context.Context, name string, opt Options, emit func(L
 	defer r.close()
 	if err := r.open(); err != nil {
 		return fmt.Errorf("cannot read logs of %s: %w", name, err)
+	}
+	for _, c := range r.cursors { // a new reader does not miss what was deleted before it began
+		c.mayLackFiles = c.mayLackFiles && opt.Resumes && c.beginsAfter(opt.Since)
+	}
+	if err := r.reportMissingFiles(); err != nil {
+		return err
 	}
 	r.seekTail(ctx)
 	if err := r.emitMergedLines(ctx); err != nil || !opt.Follow {
@@ -241,10 +250,29 @@ func (r *reader) followNewLines(ctx context.Context, fresh <-chan struct{}) erro
 		} else if err != nil {
 			return fmt.Errorf("cannot read logs of %s: %w", r.log.name, err)
 		}
+		if err := r.reportMissingFiles(); err != nil {
+			return err
+		}
 		if err := r.emitMergedLines(ctx); err != nil {
 			return err
 		}
 	}
+}
+
+// reportMissingFiles emits a line with EventMissing for each source that may have lost files since the last call.
+func (r *reader) reportMissingFiles() error {
+	for _, c := range r.cursors {
+		lacksFiles := c.mayLackFiles
+		c.mayLackFiles = false
+		if !lacksFiles || !r.opt.Details || c.file.source == Marks {
+			continue
+		}
+		text := "the log of " + c.file.source + " was rotated faster than it was read"
+		if err := r.emit(Line{Stream: Marks, Source: Marks, Event: EventMissing, Text: text}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // emitMergedLines emits all lines up to the current end of the log, oldest first.

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"fmt"
@@ -90,6 +91,11 @@ func (f *file) rotate() {
 	f.generation++
 	f.size = 0
 	ls.scheduleCompression(f.log.name)
+}
+
+// isLastKept reports whether the next rotation deletes the file with this number.
+func (l *childLog) isLastKept(i int) bool {
+	return i > 0 && i >= cmp.Or(max(0, l.loadBounds().Keep), l.store.keep)
 }
 
 func (f *file) removeRotated(i int) {
