@@ -17,8 +17,8 @@ import (
 // Downgrade is a volume that is not shared, and that would get older code than has run on it.
 type Downgrade struct {
 	Volume string
-	// Path is the volume's worker, or "" if it has none at present.
-	Path string
+	// Child is the path in the new spec that has the volume. Path is its worker, or "" if it has none at present.
+	Child, Path string
 	// Revision has the newer code.
 	Revision int
 }
@@ -52,7 +52,7 @@ func (t *Tree) findDowngrades(next *tree.Spec, staying codeRecords, mayRun func(
 		}
 		for _, r := range []*codeRecord{history.lastCodeOn(volume), running} {
 			if r != nil && history.isOlder(p, r, volume) {
-				found = append(found, Downgrade{volume, path, r.Revision})
+				found = append(found, Downgrade{volume, owners.of(volume).path, path, r.Revision})
 				return
 			}
 		}

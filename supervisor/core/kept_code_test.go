@@ -160,7 +160,7 @@ func TestKeptSpecsOutlastTheHistory(t *testing.T) {
 	p.expectCode("reverted db=2@2 web=v1")
 	kept := p.tree.KeptSpecs()
 	p.expect("1 [2] [t/db]", len(kept), kept[0].Children[0].Program.Argv, p.tree.KeptWorkers())
-	p.expect("[{t/db-data t/db 2}]", p.tree.Downgrades(new(p.tree.Spec())))
+	p.expect("[{t/db-data t/db t/db 2}]", p.tree.Downgrades(new(p.tree.Spec())))
 }
 
 func TestRevertAfterARollbackEndsTheMix(t *testing.T) {

@@ -10,6 +10,7 @@ const (
 	VolumeUnused      Code = "volume_unused"       // a volume is left unused while another is created
 	VolumeUser        Code = "volume_user"         // a writer of a shared volume gets another user
 	SeveralWriters    Code = "several_writers"     // several processes begin to write to one volume
+	OlderCode         Code = "older_code"          // a volume gets older code than has run on it
 	MirrorLost        Code = "mirror_lost"         // a volume loses its mirror
 	BackupLost        Code = "backup_lost"         // backups end, or lose their schedule or their repository
 	HistoryShortened  Code = "history_shortened"   // older logs or snapshots are deleted

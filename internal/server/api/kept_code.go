@@ -5,12 +5,14 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/status/revision"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file completes the plans for workers whose volumes have had other code than the tree's file says.
+// This file completes the plans and the risks for workers whose volumes have had other code than the tree's file says.
 
 // addChangesOfKeptCode adds the restarts of workers that have kept newer code in a rollback. A comparison of the files misses those
 // if next has the same code as the current file.
@@ -38,4 +40,18 @@ func (s *Server) addChangesOfKeptCode(changes []spec.Change, next *tree.Spec) []
 		}
 	}
 	return changes
+}
+
+// listRisksOfDowngrades returns one risk for each child with such volumes. A volume that does not exist has no data to protect.
+func listRisksOfDowngrades(v fsm.View, downgrades []core.Downgrade) (risks risk.List) {
+	affected := make(map[string][]string)
+	for _, d := range downgrades {
+		if volumeExists(v, d.Volume) {
+			affected[d.Child] = append(affected[d.Child], cmp.Or(d.Path, "the volume "+d.Volume))
+		}
+	}
+	for _, child := range sortedKeys(affected) {
+		risks = append(risks, risk.ListOlderCode(child, slices.Compact(affected[child]))...)
+	}
+	return risks
 }

@@ -192,7 +192,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	var risks risk.List
 	s.cluster.Machine().View(func(v fsm.View) {
 		lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights)
-		risks = listRisksOfRevision(v, risk.Comparison{Next: *next, LostPorts: lostPorts})
+		risks = listRisksOfApply(v, risk.Comparison{Next: *next, LostPorts: lostPorts})
 	})
 	changes = s.addChangesOfKeptCode(changes, next)
 	return apitype.Plan{

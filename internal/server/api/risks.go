@@ -52,7 +52,7 @@ func listRisks(v fsm.View, cmd fsm.Command) (risks risk.List) {
 	for _, part := range splitBatch(cmd) {
 		switch {
 		case part.Type == fsm.TypeApplyTree:
-			risks = append(risks, listRisksOfRevision(v, risk.Comparison{Next: *part.Tree, IsCompose: part.Compose})...)
+			risks = append(risks, listRisksOfApply(v, risk.Comparison{Next: *part.Tree, IsCompose: part.Compose})...)
 		case part.Type == fsm.TypeDeleteTree:
 			risks = append(risks, listRisksOfDelete(v, part.Name)...)
 		case part.Type == fsm.TypeNames:
@@ -68,8 +68,17 @@ func listRisks(v fsm.View, cmd fsm.Command) (risks risk.List) {
 	return risks
 }
 
-// listRisksOfRevision returns the risks of giving a tree the revision c.Next. It fills in what the state has for c.
-func listRisksOfRevision(v fsm.View, c risk.Comparison) risk.List {
+// listRisksOfApply returns the risks of giving a tree the revision c.Next.
+func listRisksOfApply(v fsm.View, c risk.Comparison) risk.List {
+	risks := compareWithRunning(v, c)
+	if t := v.Tree(c.Next.Name); t != nil && !t.IsDeleted() {
+		risks = append(risks, listRisksOfDowngrades(v, t.Downgrades(&c.Next))...)
+	}
+	return risks
+}
+
+// compareWithRunning returns the risks that follow from the files. It fills in what the state has for c.
+func compareWithRunning(v fsm.View, c risk.Comparison) risk.List {
 	c.Volumes = volumesOfTrees(v, c.Next.Name)
 	if t := v.Tree(c.Next.Name); t != nil && !t.IsDeleted() {
 		c.Running, c.IsCompose = t.Spec(), c.IsCompose || t.IsCompose()
@@ -83,11 +92,15 @@ func listRisksOfRevert(v fsm.View, revert *fsm.Verb) risk.List {
 	if old == nil || old.Name == "" {
 		return nil
 	}
-	next, _, err := v.Tree(old.Name).KeepProtections(*old)
-	if err != nil {
+	t := v.Tree(old.Name)
+	next, _, err := t.KeepProtections(*old)
+	switch {
+	case err != nil:
 		return nil
+	case revert.Version == 0 && t.RollbackSpec() != nil: // workers return to the code that they had before the update
+		return append(compareWithRunning(v, risk.Comparison{Next: next}), listRisksOfDowngrades(v, t.DowngradesOfRevert())...)
 	}
-	return listRisksOfRevision(v, risk.Comparison{Next: next})
+	return listRisksOfApply(v, risk.Comparison{Next: next})
 }
 
 func listRisksOfDelete(v fsm.View, name string) risk.List {

@@ -158,7 +158,7 @@ func (tm *team) accompanyMigration(meanwhile string, slow commit, apply *command
 		last = tm.startDeploy(next)
 	case meanwhile == "rollback" && tm.isLive():
 		revision := tm.fetchTree().Revision
-		next, last = tm.head(), tm.startCommand("rollout", "revert", "shop", "--wait")
+		next, last = tm.head(), tm.startCommand("rollout", "revert", "shop", "--wait", "--yes")
 		tm.waitForRevision(revision, last)
 	case meanwhile == "scale":
 		tm.scaleCommit(slow, "2")
@@ -219,7 +219,7 @@ func (tm *team) rollBack(step) {
 		if target.Uploads != current.Uploads || target.hasVolumePerReplica() {
 			tm.giveUpUploads()
 		}
-		revert := tm.mustRun("rollout", "revert", "shop", "--wait", "--to", fmt.Sprint(target.revision))
+		revert := tm.mustRun("rollout", "revert", "shop", "--wait", "--yes", "--to", fmt.Sprint(target.revision))
 		tm.acceptRelease(target.commit, revert)
 		return
 	}

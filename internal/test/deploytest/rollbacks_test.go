@@ -35,7 +35,7 @@ func (tm *team) judgeFailedUpdate(s step, faulty commit, apply *command) {
 	}
 	tm.require(revertWorks, tm.offersRevert(apply), "the advice lacks `rollout revert`: "+apply.String())
 	if !s.has("fix") || faulty.RerunsSide { // a correction would run the side service once more
-		revert := tm.runCommand("rollout", "revert", "shop")
+		revert := tm.runCommand("rollout", "revert", "shop", "--yes")
 		tm.require(revertWorks, revert.succeeded || tm.fetchUpdate().Status != "halted", revert.String())
 		tm.waitForRollback(revertWorks)
 	}
@@ -62,7 +62,7 @@ func (tm *team) waitForVerdictOn(faulty commit) (update apitype.Rollout) {
 // explainHalt returns the manual's reason why the update to a faulty commit is not rolled back, or "". It has no case
 // for late crashes, because a version that crashes never listens, and so never passes its trial.
 func (tm *team) explainHalt(faulty commit, update apitype.Rollout) string {
-	updatesVolume := faulty.Uploads != "none" || tm.head().Uploads != "none" || faulty.restartsDatabase(tm.head())
+	updatesVolume := faulty.Uploads != "none" || tm.head().Uploads != "none"
 	hasWebCrashed := faulty.Web == "crashes" && tm.monitor.hasWebStarted(faulty.Version)
 	switch {
 	case update.Paused, update.OnlySecrets:
@@ -72,7 +72,7 @@ func (tm *team) explainHalt(faulty commit, update apitype.Rollout) string {
 	case faulty.Revert == "off":
 		return "auto_revert is false"
 	case faulty.Web == "errors" && faulty.Site == "url" && updatesVolume:
-		return "the site has errors, and an updated service has a volume"
+		return "the site has errors, and its service has a volume"
 	case !update.Correction:
 		return ""
 	case faulty.RerunsSide && !hasWebCrashed, !tm.monitor.hasMigrated(faulty.Version):
@@ -102,6 +102,9 @@ func (tm *team) waitForRollback(r rule) {
 		return update.Status == "reverted"
 	})
 	tm.require(r, isOver, fmt.Sprintf("the rollback has not finished: %+v", update))
+	if slices.ContainsFunc(tm.fetchTree().Children, func(c apitype.ChildStatus) bool { return c.KeptRevision != 0 }) {
+		tm.mustRun("rollout", "revert", "shop", "--wait", "--yes") // the team knows that its code converts no volume
+	}
 	tm.waitForInstances(r)
 	tm.requireServing(tm.head())
 }
