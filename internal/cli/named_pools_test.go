@@ -17,6 +17,12 @@ func TestCommandsExplainNamedPools(t *testing.T) {
 
 	l.expect(t, "instances remove saas/t atme --wait", 0, `^saas/t did not have the name atme\n.*nothing was stopped\n$`)
 	l.expect(t, "instances remove saas/t atme cora --wait", 0, `no longer has the instance cora; saas/t did not have the name atme;.*\n(?s:.*)have exited`)
+	l.expect(t, "instances add saas/t cora --dry-run", 0, "takes over the data .* saas/data/cora")
+	l.expect(t, "instances add saas/t acme cora", 1, "takes over the data .* saas/data/cora(?s:.*)add --yes")
+	if out, _ := l.typed(t, "instances add saas/t cora", "y\n"); strings.Count(out, "[y/N]") != 1 || !strings.Contains(out, "has the instance cora") {
+		t.Errorf("a person sees:\n%s", out)
+	}
+	l.run(t, "instances remove saas/t cora --wait")
 	l.expect(t, "delete saas/t/acme", 1, "run `selfware-node instances remove saas/t acme`")
 	l.expect(t, "delete saas/t", 1, "take it out of the tree file")
 
@@ -29,11 +35,11 @@ func TestCommandsExplainNamedPools(t *testing.T) {
 
 	const warning = "saas/t loses its 2 names, which the next apply does not bring back"
 	for _, line := range []string{"delete saas", "delete saas --purge"} {
-		if out, _ := l.typed(t, line, "n\n"); !strings.Contains(out, warning+". Save the list first with `selfware-node instances list saas/t`") {
+		if out, _ := l.typed(t, line, "n\n"); !strings.Contains(out, warning+"; to avoid that, keep the tree, or first save the list with `selfware-node instances list saas/t`") {
 			t.Errorf("%s asks:\n%s", line, out)
 		}
 	}
-	l.expect(t, "delete saas --wait", 1, warning+"(?s:.*)nothing was changed; add --yes")
+	l.expect(t, "delete saas --wait", 1, warning+"(?s:.*)nothing was changed; if you mean them, add --yes")
 	l.expect(t, "instances list saas/t", 0, "acme\nbolt")
 	l.expect(t, "delete saas --wait --yes", 0, warning+".*instances list saas/t")
 }

@@ -31,7 +31,7 @@ func TestDefaultsChangeRealPrograms(t *testing.T) {
 		t.Fatalf("secret set: %+v", r)
 	}
 	text := strings.ReplaceAll(programsWithVariables, "ENVFILE", envFile)
-	l.Submit(strings.Replace(text, "sleep 1000", "sleep 1000, log: {max_age: never}", 1), "--wait")
+	l.Submit(strings.Replace(text, "sleep 1000", "sleep 1000, log: {max_age: never}", 1), "--wait", "--yes")
 	l.Submit(text, "--yes")
 	if out := l.run(t, "run-job mill/show"); !strings.Contains(out, "pw u:pw@h h\n") {
 		t.Errorf("the job prints %q", out)

@@ -251,13 +251,13 @@ func TestUntrustedNodeUnderRandomSteps(t *testing.T) {
 func checkNoPrivateDataOn(t *testing.T, v fsm.View, node string) {
 	for _, o := range v.Orders(node) {
 		if o.Action == tree.Run && o.Program.HasPrivateData() {
-			t.Fatalf("P39: %s runs %s, which has secrets or volumes", node, o.Path)
+			t.Fatalf("P40: %s runs %s, which has secrets or volumes", node, o.Path)
 		}
 	}
 	if slices.ContainsFunc(v.Transfers(), func(t fsm.Transfer) bool { return t.To == node }) {
-		t.Fatalf("P39: %s gets a volume: %+v", node, v.Transfers())
+		t.Fatalf("P40: %s gets a volume: %+v", node, v.Transfers())
 	}
 	if slices.ContainsFunc(v.BackupCopies(), func(c fsm.BackupCopy) bool { return c.Node == node }) {
-		t.Fatalf("P39: %s has a backup: %+v", node, v.BackupCopies())
+		t.Fatalf("P40: %s has a backup: %+v", node, v.BackupCopies())
 	}
 }

@@ -63,7 +63,7 @@ func (c *realCluster) applyFile(ctx context.Context, target, text string, starte
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return err
 	}
-	_, err := runCommand(c.newClientCommand(ctx, target, "apply", path), started)
+	_, err := runCommand(c.newClientCommand(ctx, target, "apply", "--yes", path), started)
 	return err
 }
 

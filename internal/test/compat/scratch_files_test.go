@@ -61,7 +61,7 @@ func TestScratchFileIsCopiedForEachRun(t *testing.T) {
 
 	c.track("compose.yaml", fmt.Sprintf(scratchFileProject, image, 2))
 	c.track("media/new", "git\n")
-	c.deploy(0, "does not get ./media/new;", "--safe")
+	c.deploy(0, "does not get ./media/new;", "--yes")
 	c.expectOutput(fromGit, readCopies)
 	c.expectOutput("", changeCopies)
 	if output := c.deploy(0, "no changes", "--safe"); strings.Contains(output, "warning: shop/web") {

@@ -61,7 +61,7 @@ func TestTrackedFilesOfComposeProjects(t *testing.T) {
 
 	c.track("media/avatars/default", "git\n")
 	c.track("app/main", "changed\n")
-	c.deploy(0, `"./app/defaults.env:/app/defaults.env:ro"`, "--safe")
+	c.deploy(0, `"./app/defaults.env:/app/defaults.env:ro"`, "--yes")
 	c.expectOutput("upload\ngit\ngit\n", "cat /media/avatars/* /media/logo /cache/manifest && touch /media/avatars/2")
 
 	c.CLI("delete", "shop", "--wait", "--data", data)
@@ -70,7 +70,7 @@ func TestTrackedFilesOfComposeProjects(t *testing.T) {
 
 // checkNewTreeOnOldVolume deploys as after a restore.
 func (c checkout) checkNewTreeOnOldVolume() {
-	c.deploy(0, "PATH: shipped", "--safe")
+	c.deploy(0, "PATH: shipped", "--yes")
 	c.expectOutput("upload\ngit\ngit\n", "cat /media/avatars/1 /media/logo /media/icons/a")
 	c.expectOutput("own\n", "echo own | tee /media/logo /media/icons/a /media/icons/b /cache/manifest")
 

@@ -77,7 +77,7 @@ func checkRepair(s scene) {
 	s.home.run("echo test >/sys/fs/ext4/drbd0/trigger_fs_error")
 	s.waitForOutput("status", repair, true)
 	s.home.run("cd /run/disk; fallocate -l $(($(stat -f -c '%a * %S' .) - (48 << 20))) filler")
-	if out := s.command(strings.Fields(repair)...); !strings.Contains(out, "without a saved image") {
+	if out := s.command(strings.Fields(repair + " --yes")...); !strings.Contains(out, "without a saved image") {
 		s.t.Errorf("the repair on a full disk gives no warning:\n%s", out)
 	}
 	s.waitForOutput("status", repair, false)

@@ -183,6 +183,7 @@ var bugs = []bug{
 	{name: "api-reads-stale", promise: "P6", what: "reads return the local replica's unconfirmed state", pkg: "internal/server/api", test: "TestReadsAreVerified"},
 	{name: "empty-argument-accepted", promise: "-", what: "an empty argument counts as none", pkg: "internal/cli", test: "TestEveryCommandRefusesEmptyNames"},
 	{name: "repository-without-parent", promise: "P28", what: "a repository is created below an empty mount point", pkg: "internal/storage/restic", test: "TestRepositoryIsCreatedOnlyIfItsParentExists"},
+	{name: "revert-is-not-asked", promise: "P41", what: "a rollback takes a volume away without a confirmation", pkg: "internal/server/api", test: "TestUnconfirmedRequestsLoseNothing", says: "P41: "},
 	{name: "request-key-ignored", promise: "P7", what: "the idempotency key is ignored", pkg: "internal/server/api", test: "TestOneKeyIsDoneOnce"},
 	{name: "signal-before-shut", promise: "P18", what: "a program gets its stop signal while connections are on their way", pkg: "internal/relay", test: "TestPlannedMovesLoseNothing", scene: "TestPortsUnderOneFault/relay-kill"},
 	{name: "hold-ends-cleanly", promise: "P18", what: "a connection whose wait expires is closed instead of reset", pkg: "internal/relay", test: "TestHoldEndsWithReset", scene: "TestPortsUnderOneFault/one-way-in"},
@@ -261,7 +262,7 @@ var bugs = []bug{
 	{name: "brake-ignores-returns", promise: "P16", what: "the brake ends while nodes are still coming back", pkg: "internal/test/simtest", test: "TestBrakeOutlastsSlowReturn", says: "P16: ", budget: time.Minute},
 	{name: "brake-hides-losses", promise: "P5", what: "nodes that die together are never lost", pkg: "internal/test/simtest", test: "TestBrakeHandlesRealLosses", says: "has no new process"},
 
-	{name: "update-brings-secret-along", promise: "P39", what: "an update that adds a secret keeps a child on its untrusted node", pkg: "internal/decide", test: "TestUntrustedNodeUnderRandomSteps", says: "P39: "},
+	{name: "update-brings-secret-along", promise: "P40", what: "an update that adds a secret keeps a child on its untrusted node", pkg: "internal/decide", test: "TestUntrustedNodeUnderRandomSteps", says: "P40: "},
 
 	{name: "queued-child-not-listed", promise: "P5", what: "no problem lists a child that waits for a sibling", pkg: "internal/test/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/test/simtest", test: "TestWindowSurvivesLeaderChange"},
