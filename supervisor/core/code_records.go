@@ -107,12 +107,22 @@ func (all codeRecords) neededBy(owners volumeOwners) codeRecords {
 func sameCode(a, b *tree.Program) bool {
 	sameContent := func(x, y tree.Files) bool { return x.Digest == y.Digest }
 	switch {
-	case !slices.EqualFunc(a.ShippedFolders(), b.ShippedFolders(), sameContent):
+	case !slices.EqualFunc(listCodeFolders(a), listCodeFolders(b), sameContent):
 		return false
 	case a.Container != nil && b.Container != nil:
 		return true
 	}
 	return slices.Equal(a.Argv, b.Argv) && a.Dir == b.Dir && equalJSON(a.BeforeStart, b.BeforeStart)
+}
+
+// listCodeFolders returns the shipped folders of a program without the first content of its volumes, which an existing volume never gets.
+func listCodeFolders(p *tree.Program) []tree.Files {
+	if p.Container == nil || len(p.Container.FirstContent) == 0 {
+		return p.ShippedFolders()
+	}
+	c := *p.Container
+	c.FirstContent = slices.DeleteFunc(slices.Clone(c.FirstContent), func(m tree.Mount) bool { return !slices.Contains(c.Scratch, m.Path) })
+	return (&tree.Program{Container: &c}).ShippedFolders()
 }
 
 // listOwnVolumes returns the full names of the volumes of a program that are not shared. p may be nil.
