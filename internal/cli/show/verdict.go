@@ -13,7 +13,7 @@ import (
 // This file counts the instances of a tree for the verdict of a Wait, whether the deploy has succeeded or not.
 
 // maxNamedInstances is how many instances a verdict names for each state.
-const maxNamedInstances = 10
+const maxNamedInstances = 20
 
 // instanceCensus has the workers of a tree by their state. It leaves out those that come and go: jobs, extra instances and
 // workers that have finished.

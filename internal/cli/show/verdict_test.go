@@ -97,7 +97,7 @@ func TestVerdictNamesTheFirstOfManyInstances(t *testing.T) {
 		shop.Children[2+i].Status = "failed"
 	}
 	text := (&settlingTree{tree: shop}).describeInstances()
-	if !strings.HasPrefix(text, "1 of 301 instances serve; shop/p/c0, ") || !strings.HasSuffix(text, ", shop/p/c9 and 290 more are down") {
+	if !strings.HasPrefix(text, "1 of 301 instances serve; shop/p/c0, ") || !strings.HasSuffix(text, ", shop/p/c19 and 280 more are down") {
 		t.Errorf("the verdict is %q", text)
 	}
 }
