@@ -19,6 +19,17 @@ const EnvFilePrefix = "env_file."
 // EnvFileRecordPrefix begins the result of EnvFile.Record.
 const EnvFileRecordPrefix = "env_file/"
 
+// EnvFileFlagRecord is in ListSetVariables if the project was loaded with Flags.EnvFiles.
+const EnvFileFlagRecord = EnvFileRecordPrefix + "--env-file"
+
+// OtherName returns the project's own name if it was loaded under another, as for a second tree. Otherwise it returns "".
+func (p *Project) OtherName() string {
+	if names := p.NamesInDocker; len(names) > 1 {
+		return names[len(names)-1]
+	}
+	return ""
+}
+
 // Record returns the word that stands for the file in ListSetVariables.
 func (f EnvFile) Record() string { return EnvFileRecordPrefix + url.PathEscape(f.Name) }
 

@@ -77,6 +77,7 @@ func (l *loader) parseEnvFile(path string, overrides, earlier composeenv.LookUp)
 // dotenvPaths returns the env files that hold the variables of the project.
 func (l *loader) dotenvPaths() (paths []string) {
 	if len(l.EnvFiles) > 0 {
+		l.project.setVariables[EnvFileFlagRecord] = true
 		return l.EnvFiles
 	}
 	if list, _ := l.lookUpEnvironment("COMPOSE_ENV_FILES"); list != "" {

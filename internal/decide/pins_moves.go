@@ -75,7 +75,7 @@ func DescribeFilesLeftByMove(v fsm.View, path, to string) (change, remedy string
 		}
 		children, nodes = append(children, c.Pool()), append(nodes, from)
 		if p := (pinCheck{v: v, next: c.Spec()}); c.Spec().IsPinned() && !p.isNamed(target.ID) {
-			advice = ", and write " + target.Name + " into nodes in the tree file"
+			advice = ", and afterwards write " + target.Name + " into nodes in the tree file"
 		}
 	}
 	if len(children) == 0 {
@@ -84,7 +84,7 @@ func DescribeFilesLeftByMove(v fsm.View, path, to string) (change, remedy string
 	slices.Sort(nodes)
 	from := textutil.AndList(slices.Compact(nodes))
 	return fmt.Sprintf("%s has move_after: never, so it may have data outside volumes, and its files on %s do not move to %s",
-		textutil.AndList(slices.Compact(children)), from, target.Name), "first copy them to " + target.Name + " yourself" + advice
+		textutil.AndList(slices.Compact(children)), from, target.Name), "copy them there before you confirm the move" + advice
 }
 
 // describeReplacedMachine says why a child waits if another machine has taken the name of the node on which it must stay, and

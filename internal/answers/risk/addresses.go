@@ -38,6 +38,26 @@ func (l *comparer) addLostSites() {
 	}
 }
 
+// addBypasses lists the new published ports of a worker that lead to the same program port as a restricted URL.
+func (l *comparer) addBypasses(name string) {
+	ports := l.after[name].Program.Ports
+	for _, published := range ports {
+		if published.Publish == 0 || publishesPort(l.runningWorker(name), published) {
+			continue
+		}
+		for _, r := range l.Next.Routes() {
+			isSamePort := func(p tree.Port) bool {
+				number := max(p.Listen, p.Inside)
+				return strings.HasSuffix(r.Address, ":"+p.Name) && number != 0 && number == max(published.Listen, published.Inside)
+			}
+			if r.IsRestricted() && l.workerOf(r) == name && published.Protocol != tree.ProtocolUDP && slices.ContainsFunc(ports, isSamePort) {
+				l.risks.AddHarmful(URLOpened, fmt.Sprintf("port %d of %s shows the pages of %s without its restrictions", published.Publish, name, r.Key()),
+					l.advice.AdviseClosing(l.after[name], published))
+			}
+		}
+	}
+}
+
 // opensPorts reports whether a worker begins to publish a port, or leaves its own network. now is nil if it is removed.
 func opensPorts(old, now *tree.ChildSpec) bool {
 	isNew := func(port tree.Port) bool { return port.Publish != 0 && !publishesPort(old, port) }

@@ -1,6 +1,7 @@
 package risk
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -54,6 +55,7 @@ func Compare(c Comparison, advice Advisor) List {
 		l.addLostPin(name)
 		l.addLostUser(name)
 		l.addOpenedPorts(name)
+		l.addBypasses(name)
 		l.addSecretArguments(name)
 	}
 	l.addExpiringLogs()
@@ -72,7 +74,9 @@ type comparer struct {
 	before, after map[string]*tree.ChildSpec
 	// hasURL is set if either revision has a URL.
 	hasURL bool
-	risks  List
+	// renamed has the name in Running of each worker that has another name in Next.
+	renamed map[string]string
+	risks   List
 }
 
 func newComparer(c Comparison, advice Advisor) *comparer {
@@ -86,7 +90,40 @@ func newComparer(c Comparison, advice Advisor) *comparer {
 	}
 	l.hasURL = len(c.Running.Routes())+len(c.Next.Routes()) > 0
 	l.before, l.after = l.indexWorkers(c.Running), l.indexWorkers(c.Next)
+	l.renamed = findRenamedWorkers(l.before, l.after)
 	return l
+}
+
+// findRenamedWorkers returns comparer.renamed. A new worker replaces a removed worker if it takes over a volume that is not shared,
+// or else if it has the same program.
+func findRenamedWorkers(before, after map[string]*tree.ChildSpec) map[string]string {
+	removed := slices.DeleteFunc(slices.Sorted(maps.Keys(before)), func(name string) bool { return after[name] != nil })
+	added := slices.DeleteFunc(slices.Sorted(maps.Keys(after)), func(name string) bool { return before[name] != nil })
+	renamed := make(map[string]string)
+	for _, isSame := range []func(old, now *tree.Program) bool{takesOverVolume, hasSameProgram} {
+		for _, name := range added {
+			i := slices.IndexFunc(removed, func(old string) bool { return isSame(before[old].Program, after[name].Program) })
+			if i >= 0 && renamed[name] == "" {
+				renamed[name] = removed[i]
+				removed = slices.Delete(removed, i, i+1)
+			}
+		}
+	}
+	return renamed
+}
+
+func takesOverVolume(old, now *tree.Program) bool {
+	return slices.ContainsFunc(old.Volumes, func(v tree.Volume) bool { return !v.Shared && now.HasVolume(v.Name) })
+}
+
+func hasSameProgram(old, now *tree.Program) bool {
+	imageOf := func(p *tree.Program) string { return cmp.Or(p.Container, &tree.Container{}).Image }
+	return imageOf(old) == imageOf(now) && old.Func == now.Func && slices.Equal(old.Argv, now.Argv)
+}
+
+// runningWorker returns the worker of Running that becomes the worker with this name in Next, or nil.
+func (l *comparer) runningWorker(name string) *tree.ChildSpec {
+	return l.before[cmp.Or(l.renamed[name], name)]
 }
 
 // nameWorker returns the id of the worker at a path, so that it stays the same worker under another supervisor. If the id is

@@ -44,7 +44,7 @@ func TestHarmfulEditsOfTreeFiles(t *testing.T) {
 		{db, "{id: back, supervisor: {}, children: [{id: db, run: db}]}", "db no longer has the volume data"},
 		{db, "{id: a, supervisor: {}, children: [{id: db, run: db}]}, {id: db, run: db}", "shop/db no longer has the volume data"},
 		{db + ", " + idle, "{id: db, run: db}, {id: idle, run: idle, volumes: [data]}", "db no longer has the volume data"},
-		{db, "{id: store, run: db, volumes: [store]}", "data is left unused, while store will start empty"},
+		{db, "{id: store, run: store, volumes: [store]}", "data is left unused, while store will start empty"},
 		{db, "{id: db, run: db, volumes: [data], replicas: 2}", "only the first has the data of the volume data"},
 		{db, "{id: store, run: db, volumes: [data], replicas: 2}", "only the first has the data of the volume data"},
 		{db, "{id: db, run: db, volumes: [data], each_node: true}", "only the first has the data of the volume data"},

@@ -15,7 +15,7 @@ import (
 
 // addLostPin lists a worker that may start on another node than the one with its files.
 func (l *comparer) addLostPin(name string) {
-	old, now := l.before[name], l.after[name]
+	old, now := l.runningWorker(name), l.after[name]
 	if old == nil || now.Stays {
 		return
 	}
@@ -34,7 +34,7 @@ func writesToMachine(p *tree.Program) bool {
 
 // addLostUser lists a worker that gets more rights because it no longer names a user. A file that names root has asked for that.
 func (l *comparer) addLostUser(name string) {
-	old, now := l.before[name], l.after[name].Program
+	old, now := l.runningWorker(name), l.after[name].Program
 	if old == nil || now.User != "" {
 		return
 	}
@@ -56,7 +56,7 @@ func isRoot(user string) bool {
 // addOpenedPorts lists the ports that other machines begin to reach, if they belong to a database, or to a Compose project whose
 // visitors come in through a URL. A Compose file publishes a database only by naming an address, which says that it is meant.
 func (l *comparer) addOpenedPorts(name string) {
-	old, now := l.before[name], l.after[name]
+	old, now := l.runningWorker(name), l.after[name]
 	isComposeSite := l.IsCompose && l.hasURL
 	leavesOwnNetwork := now.Program.Container != nil && !now.Program.HasOwnNetwork() && (old == nil || old.Program.HasOwnNetwork())
 	opensDatabase := wellknown.IsServerOpenOnMachine(now.Program) && (old == nil || !wellknown.IsServerOpenOnMachine(old.Program))
@@ -76,7 +76,7 @@ const ComposeArgumentPrefix = "COMPOSE_ARG_"
 // addSecretArguments lists the secrets that become arguments of a worker's commands. The words of a Compose command do not count,
 // because each of them is encrypted if it has any variable.
 func (l *comparer) addSecretArguments(name string) {
-	before := listSecretArguments(l.before[name])
+	before := listSecretArguments(l.runningWorker(name))
 	for _, variable := range listSecretArguments(l.after[name]) {
 		if !slices.Contains(before, variable) && !strings.HasPrefix(variable, ComposeArgumentPrefix) {
 			l.risks.AddHarmful(SecretExposed, name+" gets the secret in $("+variable+") as an argument, where every user of the machine can see it with `ps`",

@@ -12,6 +12,7 @@ func TestChangesThatOnlyWarnedOrSaidNothing(t *testing.T) {
 	const backup = "{id: db, run: db, volumes: [data], backup: {schedule: '@daily', env: {RESTIC_PASSWORD: x}, "
 	const writer = "{id: a, run: a, volumes: {up: {shared: true}}"
 	const site = "{id: a, run: a, ports: {http: {at: 8000, basic_auth: shop/users, url: "
+	const restricted = "{id: a, image: a, ports: {http: {listen: 80, url: 'http://a.test', allow: [10.0.0.1]}"
 	const onHost = "{id: a, image: a, mounts: {/d: {host: /srv/d}}"
 	for _, c := range []struct {
 		before, after string
@@ -40,6 +41,15 @@ func TestChangesThatOnlyWarnedOrSaidNothing(t *testing.T) {
 		{"{id: a, image: 'postgres:17'}", "{id: a, image: 'postgres:17', network: host}", PortOpened},
 		{"{id: a, run: nginx}", "{id: a, run: nginx, ports: {http: {at: 8080, publish: 8080}}}", ""},
 		{site + "'https://a.test'}}}", site + "'http://a.test'}}}", URLOpened},
+		{restricted + "}}", restricted + ", b: {listen: 80, at: 81, publish: 8555}}}", URLOpened},
+		{restricted + "}}", restricted + ", b: {listen: 22, publish: 8555}}}", ""},
+		{"{id: db, run: db, volumes: [data]}", backup + "to: /r, keep: 1m}}", HistoryShortened},
+		{"{id: db, run: db, volumes: [data]}", backup + "to: /r, keep: 7d}}", ""},
+		{"{id: db, image: 'a:1', volumes: {data: /data}}", "{id: new, image: 'a:2', volumes: {data: /dat}}", DataUnreachable},
+		{"{id: db, image: 'a:1', volumes: {data: /data}}", "{id: new, image: 'a:2', volumes: {data: /data}}", ""},
+		{"{id: a, run: a, user: www}", "{id: new, run: a}", UserLost},
+		{"{id: a, run: a, move_after: never}", "{id: new, run: a}", PinLost},
+		{"{id: a, run: a, user: www}", "{id: other, run: other}", ""},
 		{"{id: a, run: a}", "{id: a, run: [a, $(PW)], env: {PW: {secret: shop/pw}}}", SecretExposed},
 	} {
 		risks := compareFiles(t, c.before, c.after).KeepHarmful()

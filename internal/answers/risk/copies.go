@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/internal/model/repoaddress"
 	"github.com/selfware/selfware/internal/model/schedule"
@@ -21,6 +22,11 @@ func (l *comparer) addLostCopies(names []string) {
 	}
 	before, after := l.Running.BackupsByVolume(), l.Next.BackupsByVolume()
 	volumes := slices.Sorted(maps.Keys(before))
+	for _, volume := range slices.Sorted(maps.Keys(after)) {
+		if now := after[volume]; now != nil && (before[volume] == nil || before[volume].To == "") && l.HasVolume(volume) {
+			l.addShortKeep(volume, now)
+		}
+	}
 	for _, name := range names {
 		old := l.before[name]
 		for _, v := range old.Program.Volumes {
@@ -37,6 +43,15 @@ func (l *comparer) addLostCopies(names []string) {
 				l.addLostBackup(name, volume, old.Backup, after[volume])
 			}
 		}
+	}
+}
+
+// addShortKeep is for an existing volume that gets a repository. That may have its snapshots already, as after a delete of the tree,
+// and their keep is no longer known.
+func (l *comparer) addShortKeep(volume string, now *tree.Backup) {
+	if now.Keep > 0 && now.Keep < 24*time.Hour {
+		l.risks.AddHarmful(HistoryShortened, fmt.Sprintf("the backups of the volume %s are kept for only %v, so the next backup deletes any older snapshots", volume, now.Keep),
+			"raise `keep` in its backup; `m` means minutes")
 	}
 }
 
@@ -65,7 +80,7 @@ func (l *comparer) addLostBackup(worker, volume string, old, now *tree.Backup) {
 
 // adviseProtecting says how a volume keeps a setting that it has from a running worker.
 func (l *comparer) adviseProtecting(worker, volume, setting string) string {
-	if now := l.after[worker]; now == nil || !hasVolume(now.Program, volume) {
+	if now := l.after[worker]; now == nil || !now.Program.HasVolume(volume) {
 		return "keep that volume in use, and " + l.advice.AdviseSetting("its user", setting)
 	}
 	return l.advice.AdviseSetting(worker, setting)

@@ -69,7 +69,7 @@ func (t mountTable) findCoveredPlace(target string) place {
 
 // addUnreachableData lists the data that a worker which stays no longer finds, or no longer finds at its path.
 func (l *comparer) addUnreachableData(name string) {
-	old, now := l.before[name], l.after[name]
+	old, now := l.runningWorker(name), l.after[name]
 	if old == nil {
 		return
 	}
@@ -112,7 +112,7 @@ func (l *comparer) addLostVolumes(name string, old, now *tree.Program) {
 // addHiddenData lists the new mounts of a container inside existing volumes.
 func (l *comparer) addHiddenData(name string) {
 	now := l.after[name]
-	before, after := newMountTable(l.before[name]), newMountTable(now)
+	before, after := newMountTable(l.runningWorker(name)), newMountTable(now)
 	for _, target := range slices.Sorted(maps.Keys(after)) {
 		hidden := after.findCoveredPlace(target)
 		if !l.mayHaveData(hidden) || hidden == after[target] {
@@ -148,6 +148,9 @@ func (l *comparer) addUnusedVolumes() {
 	}
 	removed := maps.Clone(l.before)
 	maps.DeleteFunc(removed, func(name string, _ *tree.ChildSpec) bool { return l.after[name] != nil })
+	for _, name := range l.renamed { // addUnreachableData lists what they lose
+		delete(removed, name)
+	}
 	ofRemoved := listVolumes(removed)
 	for _, fullName := range l.Volumes {
 		name, isOfTree := strings.CutPrefix(fullName, l.Next.Name+"/")
@@ -174,9 +177,9 @@ func listVolumes(workers map[string]*tree.ChildSpec) (names []string) {
 func (l *comparer) addSplitVolumes(name string) {
 	now := l.after[name]
 	for _, v := range now.Program.Volumes {
-		old := l.before[name]
+		old := l.runningWorker(name)
 		if old == nil && l.HasVolume(v.Name) {
-			old = l.findOnlyUser(v.Name) // the worker may have been renamed
+			old = l.findOnlyUser(v.Name) // the volume may come from a worker that stays
 		}
 		switch before, after := countVolumes(old, v.Name), countVolumes(now, v.Name); {
 		case before > 0 && now.IsNamedPool() && !old.IsNamedPool() && !v.Shared && l.HasVolume(v.Name):
@@ -207,7 +210,7 @@ func (l *comparer) findOnlyUser(volume string) *tree.ChildSpec {
 // pool or of each_node, so those count as two.
 func countVolumes(c *tree.ChildSpec, name string) int {
 	switch {
-	case c == nil || !hasVolume(c.Program, name):
+	case c == nil || !c.Program.HasVolume(name):
 		return 0
 	case slices.ContainsFunc(c.Program.Volumes, func(v tree.Volume) bool { return v.Name == name && v.Shared }):
 		return 1
@@ -215,8 +218,4 @@ func countVolumes(c *tree.ChildSpec, name string) int {
 		return 2
 	}
 	return max(c.Replicas, 1)
-}
-
-func hasVolume(p *tree.Program, name string) bool {
-	return slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return v.Name == name })
 }

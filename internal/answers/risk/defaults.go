@@ -44,7 +44,7 @@ func (l *comparer) addSmallerLogs() {
 		oldFiles, oldSize := logLimitsOf(l.before[name])
 		files, size := logLimitsOf(l.after[name])
 		if files < oldFiles || int64(files+1)*size < int64(oldFiles+1)*oldSize {
-			l.risks.AddHarmful(HistoryShortened, "the node keeps less of the logs of "+name+", so old logs are deleted",
+			l.risks.AddHarmful(HistoryShortened, "the node keeps fewer or smaller log files of "+name+", so old logs are deleted",
 				l.advice.AdviseSetting(name, fmt.Sprintf("log: {keep: %d, max_size: %dKiB}", oldFiles, oldSize>>10)))
 		}
 	}

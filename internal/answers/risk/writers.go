@@ -12,7 +12,7 @@ import (
 // addSeveralWriters lists the volumes of a Compose service that get several writers. A tree file asks for that with `shared`. A new
 // volume has no data that they could corrupt.
 func (l *comparer) addSeveralWriters(name string) {
-	old, now := l.before[name], l.after[name]
+	old, now := l.runningWorker(name), l.after[name]
 	for _, v := range now.Program.Volumes {
 		if !l.IsCompose || !hasSeveralWriters(now, v.Name) || hasSeveralWriters(old, v.Name) {
 			continue
@@ -41,7 +41,7 @@ func writesToShared(c *tree.ChildSpec, volume string) bool {
 // addChangedWriter lists the existing shared volumes whose writer names another user. The command can read images, so it also
 // notices a user that comes from there.
 func (l *comparer) addChangedWriter(name string) {
-	old, now := l.before[name], l.after[name]
+	old, now := l.runningWorker(name), l.after[name]
 	if old == nil || old.Program.User == now.Program.User || isRoot(now.Program.User) {
 		return
 	}

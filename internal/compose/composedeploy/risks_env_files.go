@@ -67,8 +67,20 @@ func (l *riskList) findFirstTree(id string, f compose.EnvFile) string {
 			return other.Tree.Name
 		}
 	}
-	if names := l.Compose.NamesInDocker; f.Name == ".env" && len(names) > 1 {
-		return names[len(names)-1]
+	if f.Name == ".env" {
+		return l.Compose.OtherName()
 	}
 	return ""
+}
+
+// addForgottenEnvFile lists a second tree that gets the values of .env, because its deploy lacks the --env-file that it had.
+func (l *riskList) addForgottenEnvFile() {
+	if len(l.Flags.EnvFiles) > 0 || !slices.Contains(l.RunningVariables, compose.EnvFileFlagRecord) {
+		return
+	}
+	hasDotenv := slices.ContainsFunc(l.Compose.EnvFiles, func(path string) bool { return filepath.Base(path) == ".env" })
+	if first := l.Compose.OtherName(); first != "" && hasDotenv {
+		l.AddHarmful(risk.EnvFileShared, l.Next.Name+" was deployed with --env-file, and now gets the values in .env, as "+first+" does",
+			"give the same files and flags as at its last deploy")
+	}
 }

@@ -72,7 +72,7 @@ func (p *composeProject) checkEnvFiles(s *compose.Service, flags compose.Flags) 
 			p.flat.addError("the env_file %s does not exist; create it", name)
 		case f.Err != nil && !isMissing:
 			p.flat.addError("the env_file %s: %v", name, f.Err)
-		case f.Err == nil && name == "./.env" && len(flags.EnvFiles) > 0 && !slices.Contains(flags.EnvFiles, f.Path):
+		case f.Err == nil && name == "./.env" && len(flags.EnvFiles) > 0 && !slices.Contains(flags.EnvFiles, f.Path) && p.OtherName() == "": // or else it is a risk
 			p.d.addWarning("as in Compose, --env-file only fills in ${…}, so services with `env_file: .env` still get the values of .env; "+
 				"to replace those, give the services `env_file: !override %s` in another Compose file", p.pathFromTreeFile(flags.EnvFiles[0]))
 		}

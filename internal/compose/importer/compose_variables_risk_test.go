@@ -101,5 +101,10 @@ func TestSecondTreeGetsTheEnvFileOfTheFirst(t *testing.T) {
 		if risks := composedeploy.ListRisks(deploy); len(risks) > 0 {
 			t.Errorf("%+v: the second deploy has %v", c, risks)
 		}
+		forgetful, _ := convertFlat(dir, imageCase{keys: "env_file: " + c.file}, compose.Flags{ProjectName: c.treeName})
+		deploy.Compose, deploy.Flags = forgetful.Compose, forgetful.Flags
+		if risks := composedeploy.ListRisks(deploy); len(risks) != 1 || !strings.Contains(risks[0].Change, "was deployed with --env-file") {
+			t.Errorf("%+v: a deploy without the flag has %v", c, risks)
+		}
 	}
 }

@@ -79,6 +79,7 @@ func listRiskyRequests(t *testing.T) map[string]riskyRequest {
 		"scale": {"volume_split", func(w *world, c *client.Client) {
 			w.addVolume("shop/data", "n1")
 			deploy("{id: db, run: x, replicas: 1, volumes: [data], ports: {sql: {at: 5432}}}")(w, c)
+			must(c.Scale(ctx, "shop/db", 0))(t)
 		}, func(c *client.Client) (apitype.Done, error) { return c.Scale(ctx, "shop/db", 2) }},
 		"move": {"pin_lost", func(w *world, c *client.Client) {
 			deploy("{id: db, run: x, move_after: never}")(w, c)

@@ -149,14 +149,19 @@ func listRisksOfNewNames(v fsm.View, pool string, names []string) risk.List {
 // listRisksOfScale returns the risk that a single instance with data gets empty siblings behind the same address.
 func listRisksOfScale(v fsm.View, scale apitype.Scale) (risks risk.List) {
 	t := v.Tree(tree.TreeName(scale.Path))
-	if t == nil || scale.Size < 2 {
+	if t == nil || !isScalable(v, t, scale.Path) {
 		return nil
 	}
-	current := t.Spec()
-	hasData := slices.ContainsFunc(slices.Concat(v.VolumesByPath()[scale.Path], v.VolumesByPath()[scale.Path+"/1"]), func(name string) bool {
-		return volumeExists(v, name)
+	current, isSplit := t.Spec(), false
+	current.EachProgram(func(path string, p *tree.Program) {
+		isSplit = isSplit || path == scale.Path && slices.ContainsFunc(p.Volumes, func(volume tree.Volume) bool {
+			return volumeExists(v, volume.FullName(t.Name(), "1")) && !volumeExists(v, volume.FullName(t.Name(), "2"))
+		})
 	})
-	if hasData && findWantedVolumes(v, &current, nil).behindOneAddress[scale.Path] == 1 {
+	countWith := func(scale *apitype.Scale, path string) int {
+		return findWantedVolumes(v, &current, scale).behindOneAddress[path]
+	}
+	if isSplit && countWith(nil, scale.Path) <= 1 && countWith(&scale, scale.Path) > 1 {
 		risks.AddHarmful(risk.VolumeSplit, "each new instance of "+scale.Path+" starts with an empty volume of its own, and their shared address "+
 			"spreads connections over them, so clients may see different data", "keep one instance, unless the program replicates its data itself")
 	}
