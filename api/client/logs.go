@@ -212,11 +212,11 @@ func (l *logFollower) readLines(res *http.Response, r *bufio.Reader) error {
 func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
 	const accept = logstream.ContentType + ", application/json"
 	opt.Details = opt.Details || l.opt.Follow // a follower needs the times of the lines to resume
-	query := opt.toQuery(l.path)
-	if l.progress != nil {
-		query.Set("resumes", "true")
+	r := request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), accept: accept, read: true}
+	if l.progress != nil { // a node of version 0.9 forwards and ignores this header, but would refuse a new parameter
+		r.lastEventID = opt.Since.Format(time.RFC3339Nano)
 	}
-	return l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: query, accept: accept, read: true})
+	return l.c.openStream(ctx, r)
 }
 
 func (l *logFollower) readBinaryLines(r io.Reader) error {

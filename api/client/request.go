@@ -40,6 +40,7 @@ type request struct {
 	contentType  string
 	accept       string // the media types that the answer may have
 	by           string
+	lastEventID  string // set if the request resumes a stream
 	upgrade      string // the protocol to switch to
 	read         bool   // may be answered by any replica, if the client is Stale
 	slow         bool   // may take longer than others
@@ -179,6 +180,9 @@ func (c *Client) setHeader(h http.Header, r request) {
 	if r.upgrade != "" {
 		h.Set("Connection", "Upgrade")
 		h.Set("Upgrade", r.upgrade)
+	}
+	if r.lastEventID != "" {
+		h.Set("Last-Event-Id", r.lastEventID)
 	}
 	if r.accept != "" {
 		h.Set("Accept", r.accept)

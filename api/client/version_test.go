@@ -84,7 +84,8 @@ func TestOldNodeIsRefused(t *testing.T) {
 			if cause == nil || *cause != want || p == nil || p.Code != apitype.CodeRefused || p.Detail != want.Error() || Uncertain(err) {
 				t.Errorf("%s at level %d: %v", name, level, err)
 			}
-			if got := node.listRequests(); got != "version" && (name != "read" || got != "status version") {
+			reads := map[string]string{"read": "status version", "logs": "why version version"} // a short read needs no check first
+			if got := node.listRequests(); got != "version" && got != reads[name] {
 				t.Errorf("%s at level %d: the node got the requests %q", name, level, got)
 			}
 			if v, err := c.Version(ctx); err != nil || v.Level != level {

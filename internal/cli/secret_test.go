@@ -15,8 +15,8 @@ children:
 `
 	broken := strings.Replace(file, "!= bad", "= bad", 1)
 	l := startLive(t, map[string]string{"old": "good1", "new": "good2", "wrong": "bad", "lab.yaml": file, "broken.yaml": broken})
-	l.run(t, "secret set lab/db=old --wait") // the tree does not exist yet
-	l.run(t, "apply lab.yaml --wait --stable-for 0s")
+	l.run(t, "secret set lab/db=old --wait")                // the tree does not exist yet
+	l.run(t, "apply lab.yaml --wait --stable-for 0s --yes") // the secret is an argument
 	l.expect(t, "secret set lab/db=wrong --timeout 1s", 2, "no effect without --wait")
 	l.expect(t, "secret set lab/db=wrong --wait", 1, "the update is halted")
 	l.expect(t, "secret set lab/db=new --wait --stable-for 0s", 0, "tree lab is running")

@@ -57,13 +57,14 @@ type logsInput struct {
 	Epoch   uint64    `query:"epoch" doc:"Only the run with this epoch"`
 	Grep    string    `query:"grep" maxLength:"1024" doc:"Only lines that match this regular expression (RE2)"`
 	Details bool      `query:"details" doc:"Add the time, source and run to each line, and include unfinished lines and the start and end of each run"`
-	Resumes bool      `query:"resumes" doc:"With details and since: send a line with the event missing if later lines may have been deleted"`
+
+	LastEventID string `header:"Last-Event-Id" maxLength:"64" doc:"Any value says that the client resumes. With details and since, it then gets a line with the event missing if later lines may have been deleted"`
 }
 
 func (in *logsInput) toLogOptions() (opt logs.Options, err error) {
 	opt = logs.Options{
 		Follow: in.Follow, Tail: in.Tail, Stream: in.Stream,
-		Last: in.Last, All: in.All, Since: in.Since, Run: in.Run, Epoch: in.Epoch, Details: in.Details, Resumes: in.Resumes,
+		Last: in.Last, All: in.All, Since: in.Since, Run: in.Run, Epoch: in.Epoch, Details: in.Details, Resumes: in.LastEventID != "",
 	}
 	if in.Tail == 0 {
 		opt.Tail = -1
