@@ -60,29 +60,45 @@ func (r *verifiedReader) Read(p []byte) (int, error) {
 	r.done += int64(n)
 	isTooLong := r.want.size >= 0 && r.done > r.want.size
 	if isTooLong || errors.Is(err, io.EOF) && hex.EncodeToString(r.sum.Sum(nil)) != r.want.digest.Hex {
-		return 0, fmt.Errorf("the checksum of the blob %.19s does not match its digest", r.want.digest.String())
+		return 0, checksumError{r.want.digest}
 	}
 	return n, err
 }
 
+// checksumError means that the content of a blob does not have its digest.
+type checksumError struct{ digest v1.Hash }
+
+func (e checksumError) Error() string {
+	return fmt.Sprintf("the checksum of the blob %.19s does not match its digest", e.digest.String())
+}
+
 // readDocument verifies a blob, and decodes its JSON.
 func readDocument[T any](b blob, into *T) error {
+	text, err := readDocumentText(b)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, into)
+}
+
+// readDocumentText verifies a blob, and returns its content if that is within the limits of a document.
+func readDocumentText(b blob) ([]byte, error) {
 	if b.size > maxDocumentBytes {
-		return errDocumentTooLarge
+		return nil, errDocumentTooLarge
 	}
 	content, err := b.openVerified()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer content.Close()
 	text, err := io.ReadAll(io.LimitReader(content, maxDocumentBytes+1))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if len(text) > maxDocumentBytes || countSeparators(text) >= maxDocumentValues {
-		return errDocumentTooLarge
+		return nil, errDocumentTooLarge
 	}
-	return json.Unmarshal(text, into)
+	return text, nil
 }
 
 // countSeparators returns the number of commas between the values of a JSON text.

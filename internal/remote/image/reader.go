@@ -41,6 +41,8 @@ type HealthCheck = v1.HealthConfig
 type Reader struct {
 	// DaemonNames maps names of images in Docker, with their tags, to the names that are read in their place.
 	DaemonNames map[string]string
+	// Manifests may be nil.
+	Manifests ManifestCache
 
 	progress func(waitingFor string)
 	policy   download.Policy
@@ -48,7 +50,7 @@ type Reader struct {
 	entries  entryLog
 	archives []*os.File
 	sources  map[sourceKey][]*variant
-	resolved map[string]resolvedName
+	resolved map[string]*resolvedName
 	layers   map[v1.Hash]extent // the parts of entries, by the digest of the layer without compression
 	// versions has the version of each source that has been identified, or "" if it has none; see Identify.
 	versions map[sourceKey]string
@@ -76,7 +78,7 @@ type contents struct {
 // NewReader returns a Reader that calls progress with what it is waiting for. The caller must call Close.
 func NewReader(progress func(waitingFor string)) *Reader {
 	return &Reader{
-		progress: progress, policy: download.DefaultPolicy(), spool: newSpool(), resolved: make(map[string]resolvedName),
+		progress: progress, policy: download.DefaultPolicy(), spool: newSpool(), resolved: make(map[string]*resolvedName),
 		sources: make(map[sourceKey][]*variant), layers: make(map[v1.Hash]extent), versions: make(map[sourceKey]string),
 	}
 }

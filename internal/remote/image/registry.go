@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -15,7 +16,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
-	"github.com/google/go-containerregistry/pkg/v1/types"
 
 	"github.com/selfware/selfware/internal/base/download"
 )
@@ -28,6 +28,8 @@ type registryImage struct {
 	ctx         context.Context
 	ref         name.Reference
 	policy      download.Policy
+	cache       ManifestCache       // may be nil
+	storedLogin authn.Authenticator // Docker's; nil before the first request
 	loggedIn    bool
 	connections *connectionPool
 	client      *http.Client
@@ -36,47 +38,101 @@ type registryImage struct {
 	usesLoginFromEnv bool
 }
 
-// resolvedName is the manifest or the index that a name in a registry refers to.
+// resolvedName is what a name in a registry refers to. Registries such as Docker Hub limit the GETs of manifests, but not the
+// HEADs. So the manifest or the index is fetched only when its content is needed.
 type resolvedName struct {
 	repository *registryImage
-	top        *manifest
-	err        error
+	// digest is that of top. top is nil until it has been fetched.
+	digest v1.Hash
+	top    *manifest
+	err    error
 }
 
 // resolveInRegistry asks the registry about a name, once.
-func (r *Reader) resolveInRegistry(ctx context.Context, text string, ref name.Reference) resolvedName {
-	resolved, isKnown := r.resolved[text]
-	if !isKnown {
+func (r *Reader) resolveInRegistry(ctx context.Context, text string, ref name.Reference) *resolvedName {
+	n := r.resolved[text]
+	if n == nil {
 		r.progress("the image " + Name(text))
-		resolved.repository = &registryImage{ctx: ctx, ref: ref, policy: r.policy}
-		resolved.top, resolved.err = resolved.repository.resolveNameWithEachLogin()
-		r.resolved[text] = resolved
+		n = &resolvedName{repository: &registryImage{ctx: ctx, ref: ref, policy: r.policy, cache: r.Manifests}}
+		n.err = n.repository.tryEachLogin(n.lookUpDigest)
+		r.resolved[text] = n
 	}
-	return resolved
+	return n
 }
 
-// RegistryVersion returns a digest of the manifest or the index from which Read takes an image in a registry, and downloads
-// nothing else. It returns "" for other images, and after an error, which Read then reports.
-func (r *Reader) RegistryVersion(ctx context.Context, text, dir string) string {
+// resolveIfInRegistry is like resolveInRegistry, but returns nil for other images and after an error.
+func (r *Reader) resolveIfInRegistry(ctx context.Context, text, dir string) *resolvedName {
 	ref, err := r.resolveReference(text, dir)
 	if err != nil || ref.registry == nil {
-		return ""
+		return nil
 	}
-	resolved := r.resolveInRegistry(ctx, text, ref.registry)
-	if resolved.err != nil {
-		return ""
+	if n := r.resolveInRegistry(ctx, text, ref.registry); n.err == nil {
+		return n
 	}
-	digests := []v1.Hash{resolved.top.Config.Digest} // the configuration lists the layers
-	for _, entry := range resolved.top.Manifests {
-		digests = append(digests, entry.Digest)
+	return nil
+}
+
+// RegistryVersion returns the digest of the manifest or the index from which Read takes an image in a registry. It downloads
+// nothing if the registry states that digest. It returns "" for other images, and after an error, which Read then reports.
+func (r *Reader) RegistryVersion(ctx context.Context, text, dir string) string {
+	if n := r.resolveIfInRegistry(ctx, text, dir); n != nil {
+		return n.digest.String()
 	}
-	return fmt.Sprintf("sha256:%x", sha256.Sum256(fmt.Append(nil, digests)))
+	return ""
+}
+
+// FetchRegistryVersions fetches the manifest or the index of an image in a registry, and returns the versions under which
+// a tree may have stored that image: its RegistryVersion, and the digest of its parts, which version 0.9 has stored.
+func (r *Reader) FetchRegistryVersions(ctx context.Context, text, dir string) []string {
+	n := r.resolveIfInRegistry(ctx, text, dir)
+	if n == nil || n.loadTop() != nil {
+		return nil
+	}
+	parts := []v1.Hash{n.top.Config.Digest} // the configuration lists the layers
+	for _, entry := range n.top.Manifests {
+		parts = append(parts, entry.Digest)
+	}
+	return []string{n.digest.String(), fmt.Sprintf("sha256:%x", sha256.Sum256(fmt.Append(nil, parts)))}
+}
+
+// lookUpDigest sets n.digest. It fetches n.top only if the registry does not state the digest in its answer to HEAD.
+func (n *resolvedName) lookUpDigest() (err error) {
+	n.digest, err = n.repository.askForDigest()
+	status, isRefused := errors.AsType[download.StatusError](err)
+	if isRefused && status != http.StatusTooManyRequests || err == nil && n.digest == (v1.Hash{}) {
+		return n.fetchTopByName()
+	}
+	return err
+}
+
+func (n *resolvedName) fetchTopByName() (err error) {
+	n.top, n.digest, err = n.repository.fetchManifest(n.repository.ref.Identifier())
+	return err
+}
+
+// fetchTopByDigest fetches what the tag referred to at lookUpDigest. If the registry has no such manifest, its digest was
+// wrong or has been deleted, and the tag decides.
+func (n *resolvedName) fetchTopByDigest() (err error) {
+	n.top, _, err = n.repository.fetchManifest(n.digest.String())
+	_, isOther := errors.AsType[checksumError](err)
+	if _, isTag := n.repository.ref.(name.Tag); isTag && (isOther || statusOf(err) == http.StatusNotFound) {
+		return n.fetchTopByName()
+	}
+	return err
+}
+
+// loadTop sets n.top, or returns a message for the user.
+func (n *resolvedName) loadTop() error {
+	if n.err == nil && n.top == nil {
+		n.err = n.repository.tryEachLogin(n.fetchTopByDigest)
+	}
+	return n.err
 }
 
 // listVariants returns the images of the name. They are fetched by their digests, so a tag that moves does not affect them.
-func (n resolvedName) listVariants() ([]*variant, error) {
-	if n.err != nil {
-		return nil, n.err
+func (n *resolvedName) listVariants() ([]*variant, error) {
+	if err := n.loadTop(); err != nil {
+		return nil, err
 	}
 	top, walker := n.top, &indexWalker{repository: n.repository, lookupsLeft: maxRegistryLookups}
 	if top.isIndex() {
@@ -89,85 +145,55 @@ func (n resolvedName) listVariants() ([]*variant, error) {
 	return []*variant{{platform: c.platform(), open: func() (*contents, error) { return c, nil }}}, nil
 }
 
-// resolveNameWithEachLogin calls resolveName with Docker's stored login, if there is one. If the registry refuses, it tries
-// the login in loginVariable. Its errors are messages for the user.
-func (r *registryImage) resolveNameWithEachLogin() (*manifest, error) {
-	stored, err := authn.Resolve(r.ctx, authn.DefaultKeychain, r.ref.Context())
-	if err != nil {
-		// The error may quote the file, or the output of a credential helper.
-		return nil, fmt.Errorf("cannot read Docker's stored credentials; check Docker's config.json and the credential helper that it names, or run %s", r.loginCommand())
+// tryEachLogin calls request with the login that has worked before, or at first with Docker's stored login, if there is one.
+// If the registry refuses, it tries the login in loginVariable. Its errors are messages for the user.
+func (r *registryImage) tryEachLogin(request func() error) (err error) {
+	if r.storedLogin == nil {
+		if r.storedLogin, err = authn.Resolve(r.ctx, authn.DefaultKeychain, r.ref.Context()); err != nil {
+			// The error may quote the file, or the output of a credential helper.
+			return fmt.Errorf("cannot read Docker's stored credentials; check Docker's config.json and the credential helper that it names, or run %s", r.loginCommand())
+		}
+		err = r.connect(r.storedLogin)
 	}
-	top, err := r.resolveName(stored)
-	if mayNeedOtherLogin(err) {
+	if err == nil {
+		err = request()
+	}
+	if mayNeedOtherLogin(err) && !r.usesLoginFromEnv {
 		fromEnv, invalid := readLoginFromEnv(r.ref.Context().Registry)
 		if invalid != nil {
-			return nil, fmt.Errorf("%w. %w", r.explainLookupError(err), invalid)
+			return fmt.Errorf("%w. %w", r.explainLookupError(err), invalid)
 		}
 		r.usesLoginFromEnv = fromEnv != nil
-		if fromEnv != nil && !hasSamePassword(stored, fromEnv) {
-			top, err = r.resolveName(authn.FromConfig(*fromEnv))
+		if fromEnv != nil && !hasSamePassword(r.storedLogin, fromEnv) {
+			if err = r.connect(authn.FromConfig(*fromEnv)); err == nil {
+				err = request()
+			}
 		}
 	}
 	if err != nil {
-		return nil, r.explainLookupError(err)
+		return r.explainLookupError(err)
 	}
-	return top, nil
+	return nil
 }
 
-// resolveName sets r.client, and returns the manifest or the index that the name of the image refers to.
-func (r *registryImage) resolveName(login authn.Authenticator) (*manifest, error) {
+// connect sets r.client.
+func (r *registryImage) connect(login authn.Authenticator) error {
 	host := r.ref.Context().RegistryStr()
 	r.loggedIn, r.connections = login != authn.Anonymous, &connectionPool{registry: host, certificateDirs: listCertificateDirs()}
 	base := transport.NewUserAgent(registryTransport{
 		next: r.policy.Guard(r.connections), hostname: hostnameOf(host), loggedIn: r.loggedIn, lookUpHost: net.DefaultResolver.LookupNetIP,
 	}, "selfware")
 	r.client = new(http.Client)
-	err := r.policy.Retry(r.ctx, func() (err error) {
+	return r.policy.Retry(r.ctx, func() (err error) {
 		r.client.Transport, r.scheme, err = logIn(r.ctx, r.ref.Context(), login, base)
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
-	return r.fetchManifest(r.ref.Identifier())
 }
 
 func (r *registryImage) urlOf(kind, identifier string) string {
 	repository := r.ref.Context()
 	address := url.URL{Scheme: r.scheme, Host: repository.RegistryStr(), Path: "/v2/" + repository.RepositoryStr() + "/" + kind + "/" + identifier}
 	return address.String()
-}
-
-func (r *registryImage) readManifest(entry v1.Descriptor) (*manifest, error) {
-	if entry.Size > maxDocumentBytes {
-		return nil, errDocumentTooLarge
-	}
-	return r.fetchManifest(entry.Digest.String())
-}
-
-// fetchManifest returns the manifest or the index with a tag or a digest. A download that breaks off is repeated and not
-// resumed, because the tag may have moved.
-func (r *registryImage) fetchManifest(identifier string) (*manifest, error) {
-	digest, _ := v1.NewHash(identifier) // zero for a tag
-	accepted := []string{string(types.OCIImageIndex), string(types.OCIManifestSchema1), string(types.DockerManifestList), string(types.DockerManifestSchema2)}
-	m := new(manifest)
-	err := r.policy.Retry(r.ctx, func() error {
-		request, err := http.NewRequestWithContext(r.ctx, http.MethodGet, r.urlOf("manifests", identifier), nil)
-		if err != nil {
-			return err
-		}
-		request.Header.Set("Accept", strings.Join(accepted, ","))
-		response, err := r.client.Do(request)
-		if err != nil {
-			return err
-		}
-		defer response.Body.Close()
-		if response.StatusCode != http.StatusOK {
-			return download.StatusError(response.StatusCode)
-		}
-		return readDocument(blob{size: response.ContentLength, digest: digest, open: func() (io.ReadCloser, error) { return response.Body, nil }}, m)
-	})
-	return m, err
 }
 
 func (r *registryImage) findBlob(entry v1.Descriptor) (blob, error) {

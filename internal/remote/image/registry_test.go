@@ -113,3 +113,70 @@ func TestStatedSizesAreRefusedBeforeTheDownload(t *testing.T) {
 		expectImage(t, text, "", "amd64", want)
 	}
 }
+
+func TestTagThatMovesAfterItsLookupIsNotFollowed(t *testing.T) {
+	registry, r := newTestRegistry(t), newTestReader(t)
+	first := newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=1"))
+	text := registry.push(t, "app:1", first)
+	version := r.RegistryVersion(t.Context(), text, "")
+	registry.push(t, "app:1", newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=2")))
+	read, err := r.Read(t.Context(), text, "", "amd64")
+	check(t, err)
+	digest, err := first.Digest()
+	check(t, err)
+	if got := describeRoot(t, r, read); got != "a=1" || version != digest.String() {
+		t.Errorf("the version %s has the files %q, want %s with a=1", version, got, digest)
+	}
+}
+
+// A proxy may state the digest of another form of the manifest.
+func TestWrongDigestInHEADIsCorrected(t *testing.T) {
+	registry, img := newTestRegistry(t), newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=1"))
+	text, wrong := registry.push(t, "app:1", img), digestOf(t, nil).String()
+	digest, err := img.Digest()
+	check(t, err)
+	for _, answer := range []int{http.StatusNotFound, http.StatusOK} {
+		registry.intercept(func(w http.ResponseWriter, req *http.Request) bool {
+			switch {
+			case req.Method == http.MethodHead:
+				w.Header().Set("Docker-Content-Digest", wrong)
+			case strings.HasSuffix(req.URL.Path, wrong):
+				http.Error(w, "{}", answer)
+			default:
+				return false
+			}
+			return true
+		})
+		r := newTestReader(t)
+		_, err := r.Read(t.Context(), text, "", "amd64")
+		if version := r.RegistryVersion(t.Context(), text, ""); err != nil || version != digest.String() {
+			t.Errorf("with the answer %d, the version is %s, want %s (%v)", answer, version, digest, err)
+		}
+		_, err = r.Read(t.Context(), registry.host+"/app@"+wrong, "", "amd64")
+		if err == nil {
+			t.Errorf("with the answer %d, a name with a digest gets another image", answer)
+		}
+	}
+}
+
+// The limit of pulls does not apply to HEAD, so only the GET shows that a login is needed.
+func TestLoginFromEnvIsTriedAtTheLimitOfPulls(t *testing.T) {
+	registry := newTestRegistry(t)
+	text := registry.push(t, "app:1", newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=1")))
+	registry.intercept(func(w http.ResponseWriter, req *http.Request) bool {
+		_, password, _ := req.BasicAuth()
+		switch {
+		case req.URL.Path == "/v2/":
+			w.Header().Set("WWW-Authenticate", `Basic realm="test"`)
+			w.WriteHeader(http.StatusUnauthorized)
+		case req.Method == http.MethodGet && password != "secret":
+			w.WriteHeader(http.StatusTooManyRequests)
+		default:
+			return false
+		}
+		return true
+	})
+	expectImage(t, text, "", "amd64", "limits the number of downloads")
+	t.Setenv(loginVariable, fmt.Sprintf(`{"auths": {%q: {"username": "me", "password": "secret"}}}`, registry.host))
+	expectImage(t, text, "", "amd64", "a=1")
+}

@@ -14,7 +14,7 @@
 // An image on this machine is not pinned, and neither is one in File.PulledImages. But a cache in Options.CacheDir, or the key
 // image_info of the current revision, remembers the digest that it had when it was last read. If the image is unchanged and
 // the current revision has that digest, it is treated like a pinned image. Its layers are then read only if the cluster asks
-// for blocks after all.
+// for blocks after all. A registry is asked for the digest of a name with HEAD, which does not count as a pull.
 //
 // # Guarantees
 //

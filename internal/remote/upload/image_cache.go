@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -18,9 +19,18 @@ import (
 // cacheKeepTime is how long an entry stays in the cache without being used.
 const cacheKeepTime = 90 * 24 * time.Hour
 
-// imageCache is a folder with a file for each image that has been read, named after its identity. All errors are
-// ignored, because without an entry the image is simply read again.
+// imageCache is a folder with a file for each image that has been read, named after its identity, and for each manifest that
+// a registry has sent. All errors are ignored, because without a file the image is simply read again.
 type imageCache string
+
+// manifestPrefix begins the names of the files with manifests.
+const manifestPrefix = "manifest-"
+
+// LoadManifest implements image.ManifestCache.
+func (c imageCache) LoadManifest(hex string) []byte { return c.loadFile(manifestPrefix + hex) }
+
+// SaveManifest implements image.ManifestCache.
+func (c imageCache) SaveManifest(hex string, text []byte) { c.saveFile(manifestPrefix+hex, text) }
 
 // cacheEntry is what reading an image has resulted in. Of the image's content and settings, it has only the health check.
 type cacheEntry struct {
@@ -36,20 +46,29 @@ func newCacheEntry(read *image.Image) cacheEntry {
 }
 
 func (c imageCache) loadEntry(identity string) (entry cacheEntry, found bool) {
-	path := filepath.Join(string(c), identity)
-	data, err := os.ReadFile(path)
-	if err != nil || json.Unmarshal(data, &entry) != nil {
+	if json.Unmarshal(c.loadFile(identity), &entry) != nil { // also for a file that is half written
 		return cacheEntry{}, false
 	}
-	_ = os.Chtimes(path, time.Time{}, time.Now())
 	return entry, true
 }
 
-// saveEntry also removes the entries that have expired. A file that is half written is not valid JSON.
 func (c imageCache) saveEntry(identity string, entry cacheEntry) {
 	data, _ := json.Marshal(entry)
+	c.saveFile(identity, data)
+}
+
+// loadFile returns the content of a file, or nil. The file then counts as used.
+func (c imageCache) loadFile(name string) []byte {
+	path := filepath.Join(string(c), name)
+	data, _ := os.ReadFile(path)
+	_ = os.Chtimes(path, time.Time{}, time.Now())
+	return data
+}
+
+// saveFile also removes the files that have expired.
+func (c imageCache) saveFile(name string, data []byte) {
 	_ = os.MkdirAll(string(c), 0o700)
-	_ = os.WriteFile(filepath.Join(string(c), identity), data, 0o600)
+	_ = os.WriteFile(filepath.Join(string(c), name), data, 0o600)
 	files, _ := os.ReadDir(string(c))
 	for _, file := range files {
 		if info, err := file.Info(); err == nil && time.Since(info.ModTime()) > cacheKeepTime {
@@ -95,12 +114,11 @@ func (d *Deploy) recallImage(ctx context.Context, t *treeFile, text, arch string
 	return entry, found && entry.Digest != ""
 }
 
-// findCurrentVersion is like recallImage, but looks for the registry's version of the image in the current revision. That also
-// works on a machine that has never read the image. The health check may be unknown.
-func (d *Deploy) findCurrentVersion(ctx context.Context, t *treeFile, text, arch string) (entry cacheEntry, found bool) {
-	version := d.images.RegistryVersion(ctx, text, filepath.Dir(t.Path))
+// findCurrentVersion is like recallImage, but looks for one of the registry's versions of an image in the current revision.
+// That also works on a machine that has never read the image. The health check may be unknown.
+func (t *treeFile) findCurrentVersion(arch string, versions ...string) (entry cacheEntry, found bool) {
 	for _, c := range t.cluster.Current {
-		if version != "" && c.ImageInfo.Version == version && c.Arch == arch && entry.HealthCheck == "" {
+		if c.ImageInfo.Version != "" && slices.Contains(versions, c.ImageInfo.Version) && c.Arch == arch && entry.HealthCheck == "" {
 			entry, found = cacheEntry{Digest: c.Digest, HealthCheck: c.ImageInfo.HealthCheck}, true
 		}
 	}
@@ -113,9 +131,12 @@ func (d *Deploy) openKnownImage(ctx context.Context, t *treeFile, text, arch str
 	if d.opts.Pull {
 		return entry, nil
 	}
-	entry, found := d.findCurrentVersion(ctx, t, text, arch)
+	entry, found := t.findCurrentVersion(arch, d.images.RegistryVersion(ctx, text, filepath.Dir(t.Path)))
 	if !found {
 		entry, found = d.recallImage(ctx, t, text, arch)
+	}
+	if !found { // this comes last, because a registry counts it as a pull
+		entry, found = t.findCurrentVersion(arch, d.images.FetchRegistryVersions(ctx, text, filepath.Dir(t.Path))...)
 	}
 	if !found || !t.isPresent(entry.Digest) {
 		return entry, nil

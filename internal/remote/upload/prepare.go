@@ -181,9 +181,12 @@ func Prepare(ctx context.Context, cl *client.Client, files []File, opts Options)
 }
 
 func newDeploy(cl *client.Client, opts Options) *Deploy {
+	images := image.NewReader(opts.Progress)
+	if opts.CacheDir != "" {
+		images.Manifests = imageCache(opts.CacheDir)
+	}
 	return &Deploy{
-		client: cl, opts: opts, sources: make(map[sourceKey]*localFolder),
-		images: image.NewReader(opts.Progress), imageFolders: make(map[string]*localFolder),
+		client: cl, opts: opts, sources: make(map[sourceKey]*localFolder), images: images, imageFolders: make(map[string]*localFolder),
 	}
 }
 
