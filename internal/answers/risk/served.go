@@ -51,7 +51,7 @@ func ListEmptyVolumes(treeName string, newlyServed []string, found apitype.Backu
 				cmdline.Format("volumes restore")+"`, and apply this file again")
 	case len(found.Faults) > 0:
 		risks.AddHarmfulAbout(EmptyVolumes, "", "it is not known whether a new volume has earlier backups: "+strings.Join(found.Faults, "; "),
-			"check the repository's address and password, and apply this file again")
+			"correct the repository's address or password, or fix the repository, and apply this file again")
 	}
 	return risks.InTree(treeName)
 }

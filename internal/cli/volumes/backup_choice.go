@@ -129,47 +129,49 @@ func (choice backupChoice) refuseToGuess(candidates []apitype.Backup) error {
 	return errors.New(strings.Join(append(lines, "`"+cmdline.Format("volumes backups", choice.volume)+"` lists all backups."), "\n"))
 }
 
-// findBackup asks the cluster for the backup. It also returns the other backups of the volume, as far as they are known.
-func (choice backupChoice) findBackup(ctx context.Context, cl *client.Client) (apitype.Backup, []apitype.Backup, error) {
+// findBackup asks the cluster for the backup. It also returns the list with the other backups of the volume, as far as they
+// are known.
+func (choice backupChoice) findBackup(ctx context.Context, cl *client.Client) (apitype.Backup, apitype.Backups, error) {
 	list, err := fetchBackups(ctx, cl, choice.volume, true)
 	if err != nil {
-		return apitype.Backup{}, nil, err
+		return apitype.Backup{}, list, err
 	}
 	usable, isEnough := list.Backups, false
 	if b, isClear := choice.listCandidates(usable); isClear && choice.until.IsZero() && (!b[0].Earlier || choice.name != "") {
-		var more []apitype.Backup
+		var more apitype.Backups
 		more, isEnough = choice.glanceAtRepository(ctx, cl, list.Jobs)
-		others := slices.DeleteFunc(slices.Clone(more), func(b apitype.Backup) bool { return !b.Earlier })
-		usable, list.Backups = slices.Concat(usable, listSnapshotsAfterCopies(more, time.Now()), others), append(list.Backups, more...)
+		others := slices.DeleteFunc(slices.Clone(more.Backups), func(b apitype.Backup) bool { return !b.Earlier })
+		usable = slices.Concat(usable, listSnapshotsAfterCopies(more.Backups, time.Now()), others)
+		list.Backups, list.Damage = append(list.Backups, more.Backups...), more.Damage
 	}
 	if !isEnough {
 		if list, err = fetchBackups(ctx, cl, choice.volume, false); err != nil {
-			return apitype.Backup{}, nil, err
+			return apitype.Backup{}, list, err
 		}
 		usable = list.Backups
 	}
 	switch candidates, isClear := choice.listCandidates(usable); {
 	case len(candidates) == 0 || len(list.Faults) > 0: // the repository may have a better backup
-		return apitype.Backup{}, nil, choice.explainFailure(list)
+		return apitype.Backup{}, list, choice.explainFailure(list)
 	case !isClear:
-		return apitype.Backup{}, nil, choice.refuseToGuess(candidates)
+		return apitype.Backup{}, list, choice.refuseToGuess(candidates)
 	default:
-		return candidates[0], list.Backups, nil
+		return candidates[0], list, nil
 	}
 }
 
 // glanceAtRepository returns all backups if the repository answers soon. A snapshot of the present volume is rarely newer than
 // its copy, so a repository that is down must not delay the restore. isEnough is false only if the repository has not answered,
 // and is known to have the data of an earlier volume.
-func (choice backupChoice) glanceAtRepository(ctx context.Context, cl *client.Client, jobs []apitype.BackupJob) (_ []apitype.Backup, isEnough bool) {
+func (choice backupChoice) glanceAtRepository(ctx context.Context, cl *client.Client, jobs []apitype.BackupJob) (_ apitype.Backups, isEnough bool) {
 	glance, cancel := context.WithTimeout(ctx, repositoryGlance)
 	defer cancel()
 	list, err := fetchBackups(glance, cl, choice.volume, false)
 	if err == nil && len(list.Faults) == 0 || choice.name != "" {
-		return list.Backups, true
+		return list, true
 	}
 	overview, _ := cl.Problems(ctx) // the copy will do without it
-	return list.Backups, !slices.ContainsFunc(jobs, func(job apitype.BackupJob) bool { return HasProblemOfKind(overview.Problems, job, view.EarlierBackup) })
+	return list, !slices.ContainsFunc(jobs, func(job apitype.BackupJob) bool { return HasProblemOfKind(overview.Problems, job, view.EarlierBackup) })
 }
 
 // listSnapshotsAfterCopies returns the snapshots of the present volume that are newer than all copies. They exist after the
@@ -189,6 +191,8 @@ func (choice backupChoice) explainFailure(list apitype.Backups) error {
 		return fmt.Errorf("%w\nTo restore the copy on a node instead, give its name: %s", repositoryError(list), seeList)
 	case len(list.Faults) > 0:
 		return repositoryError(list)
+	case len(list.Damage) > 0:
+		return fmt.Errorf("%w\nThe backup that you want may be among the unreadable snapshots: %s", repositoryError(list), seeList)
 	case len(list.Backups)+len(list.Jobs) == 0:
 		return noBackupError(choice.volume)
 	case len(list.Backups) == 0:

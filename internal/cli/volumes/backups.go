@@ -120,7 +120,7 @@ func restoreVolume(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	backup, all, err := choice.findBackup(c.Context, cl)
+	backup, list, err := choice.findBackup(c.Context, cl)
 	if c.Context.Err() != nil {
 		return fmt.Errorf("%w: nothing was changed", context.Cause(c.Context))
 	}
@@ -136,7 +136,10 @@ func restoreVolume(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	show.RestorePreview(c.App.Writer, backup, preview, all, volumes, console.Style())
+	show.RestorePreview(c.App.Writer, backup, preview, list.Backups, volumes, console.Style())
+	if len(list.Damage) > 0 && choice.name == "" {
+		fmt.Fprintf(c.App.ErrWriter, "warning: a newer backup may be among the unreadable snapshots: %v\n", repositoryError(list))
+	}
 	WarnOfLostHomes(c, cl, preview.Volumes...)
 	return confirmAndRestore(c, cl, "Restore it?", backup, options)
 }

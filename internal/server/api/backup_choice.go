@@ -67,9 +67,11 @@ func (s *Server) findNamedBackup(ctx context.Context, name string) (b namedBacku
 	err = notFound("there is no backup %q; a newer one may have replaced it; list them with: selfware-node volumes backups", name)
 	isNamed := func(snapshot restic.Snapshot) bool { return snapshot.Name() == name }
 	for _, set := range sets {
-		backups, _, failure := s.listSnapshots(ctx, set)
+		backups, damage, failure := s.listSnapshots(ctx, set)
 		if failure != nil {
 			err = s.toProblemWithDefault(failure, apitype.CodeRefused)
+		} else if damage != "" {
+			err = notFound("there is no readable backup %q; %s", name, damage)
 		}
 		if i := slices.IndexFunc(backups, func(backup []restic.Snapshot) bool { return slices.ContainsFunc(backup, isNamed) }); i >= 0 {
 			b.snapshots, b.settings = backups[i], set.Settings

@@ -51,7 +51,7 @@ func (s *Server) listBackupsOfOtherClusters(ctx context.Context, file *tree.Spec
 	for _, repository := range sortedKeys(byRepository) {
 		volumes := byRepository[repository]
 		snapshots, err := s.shipping.ListSnapshotsOfOtherClusters(ctx, volumes[0], settings[declaredName(volumes[0])])
-		if err != nil {
+		if err != nil { // also for a single unreadable snapshot, which may be the only backup
 			list.Faults = append(list.Faults, fmt.Sprintf("cannot read the repository of %s: %v", nameVolumes(volumes), err))
 		}
 		for _, volume := range volumes {

@@ -13,6 +13,7 @@
 //   - The repository hangs: restic is ended when it makes no progress.
 //   - The repository is missing or has another id: Store fails with ErrOtherRepository.
 //   - The disk of a new repository is not mounted: Store and List fail if the parent of its folder is missing.
+//   - A snapshot cannot be read: lists leave it out and return an UnreadableError. Store goes on, and removes no snapshots.
 //   - The repository is damaged: Store reports that, and removes no snapshots.
 //   - The repository is append-only: Store succeeds, and reports that expired snapshots stay.
 package restic

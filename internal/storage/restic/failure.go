@@ -56,7 +56,7 @@ const askForRepository = "Is there a repository at the following location"
 var (
 	stackFrame = regexp.MustCompile(`(?m)^\S+\n\t\S+:\d+$`)
 	// filler is text that says nothing about the cause.
-	filler = regexp.MustCompile(askForRepository + `\?\n.*|.*(signal interrupt received|context canceled|@@@@|restic\.readthedocs\.io).*| returned error, retrying after [^:]*|\x1b\[\d*[A-Z]`)
+	filler = regexp.MustCompile(askForRepository + `\?\n.*|.*(signal interrupt received|context canceled|@@@@|restic\.readthedocs\.io|Please open an issue).*| returned error, retrying after [^:]*|\x1b\[\d*[A-Z]`)
 )
 
 // quoteReason returns the lines of restic's error output that explain a failure, without secrets.

@@ -3,7 +3,6 @@ package restic
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -87,27 +86,9 @@ func parseSnapshot(treeName, id string, tags []string) (Snapshot, bool) {
 	return s, isOfTree && snapshotID.MatchString(id) && s.Identity != "" && s.Backup != "" && at > 0
 }
 
-// UnreadableError means that a list lacks snapshots that restic cannot read. The rest of the list is valid.
-type UnreadableError string
-
-func (e UnreadableError) Error() string { return string(e) }
-
-// unreadableText matches the warnings with which restic leaves out snapshots. It still exits with 0.
-var unreadableText = regexp.MustCompile(`(could not load snapshot|Ignoring ").*`)
-
 // listAll returns the snapshots of a tree, the oldest first. It may return them together with an UnreadableError.
 func (c Client) listAll(ctx context.Context, treeName string, p patience) (all []Snapshot, err error) {
-	out, err := c.run(ctx, call{args: []string{"snapshots", "--no-lock", "--json", "--tag=" + treeTag(treeName)}, patience: p})
-	if err != nil {
-		return nil, err
-	}
-	var listed []struct {
-		ID   string
-		Tags []string
-	}
-	if err := json.Unmarshal(out.stdout, &listed); err != nil {
-		return nil, fmt.Errorf("cannot read restic's list of snapshots: %w", err)
-	}
+	listed, err := c.listSnapshots(ctx, treeTag(treeName), p)
 	for _, l := range listed {
 		if s, isOurs := parseSnapshot(treeName, l.ID, l.Tags); isOurs {
 			all = append(all, s)
@@ -116,10 +97,7 @@ func (c Client) listAll(ctx context.Context, treeName string, p patience) (all [
 	slices.SortStableFunc(all, func(a, b Snapshot) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Backup, b.Backup), cmp.Compare(a.Volume, b.Volume))
 	})
-	if lines := unreadableText.FindAllString(out.stderr, -1); len(lines) > 0 {
-		return all, UnreadableError("some snapshots cannot be listed: " + c.quoteReason(strings.Join(lines, "\n")))
-	}
-	return all, nil
+	return all, err
 }
 
 // List returns the complete backups of a tree, the oldest first. Each has one snapshot for each volume, sorted by volume.

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -242,4 +243,50 @@ func TestNewClusterDoesNotServeAnEmptyVolume(t *testing.T) {
 	c.run("volumes", "restore", counterVolume, "--yes")
 	c.Submit(shop("right", web))
 	c.expect("apples", "volumes", "export", counterVolume)
+}
+
+func TestUnreadableSnapshotIsNoProofOfAnEmptyRepository(t *testing.T) {
+	need.Program(t, "restic")
+	repository := t.TempDir()
+	shop := func(others string) string {
+		return fmt.Sprintf("name: shop\nchildren: [{id: db, run: sleep 1000, volumes: [data], "+
+			"backup: {schedule: manual, check: false, max_pause: 20s, to: %q, env: {RESTIC_PASSWORD: x}}}%s]", repository, others)
+	}
+	lost := newCounterCluster(t, 1)
+	lost.Submit(shop(""), "--wait", "--stable-for=0s")
+	lost.run("exec", counterPath, "--", "sh", "-c", "echo apples >$VOLUME_DATA/orders")
+	lost.backUp()
+	lost.StopAll()
+	files, _ := filepath.Glob(filepath.Join(repository, "snapshots", "*"))
+	if len(files) != 1 {
+		t.Fatalf("the snapshots are %v", files)
+	}
+	aside, damaged := filepath.Join(repository, "aside"), filepath.Join(repository, "snapshots", strings.Repeat("a", 64))
+	if err := errors.Join(os.Rename(files[0], aside), os.WriteFile(damaged, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+
+	c := &counterCluster{cluster: &cluster{lab.StartCluster(t, lab.Config{Nodes: 1, Profile: "lan"})}, shared: t.TempDir()}
+	c.writeFile(c.shared, "shop.yaml", shop(", {id: web, run: sleep 1000}"))
+	c.refuses("cannot read the snapshot aaaaaaaa", "apply", filepath.Join(c.shared, "shop.yaml"), "--data", c.Nodes[0].Dir)
+	c.Submit(shop(""), "--wait", "--stable-for=0s")
+	c.refuses("may be among the unreadable snapshots", "volumes", "restore", counterVolume, "--yes", "--data", c.Nodes[0].Dir)
+
+	if err := os.Rename(aside, files[0]); err != nil {
+		t.Fatal(err)
+	}
+	_, warnings, code := lab.Run(t, c.Bin, "volumes", "restore", counterVolume, "--yes", "--data", c.Nodes[0].Dir)
+	if code != 0 || !strings.Contains(warnings, "a newer backup may be among") {
+		t.Errorf("the restore exits with code %d, and prints %q", code, warnings)
+	}
+	c.expect("apples", "volumes", "export", counterVolume)
+	c.expect("The backup is complete", "run-job", counterPath+"/backup") // it is refused while the run after the restore copies
+	c.expect("has snapshots that cannot be read", "status")
+	if err := os.Remove(damaged); err != nil {
+		t.Fatal(err)
+	}
+	c.backUp()
+	if stdout, _, _ := lab.Run(t, c.Bin, "status", "--json", "--data", c.Nodes[0].Dir); !strings.Contains(stdout, "shop") || strings.Contains(stdout, "backup_damaged") {
+		t.Errorf("after the fix, the status is %s", stdout)
+	}
 }

@@ -183,6 +183,7 @@ var bugs = []bug{
 	{name: "api-reads-stale", promise: "P6", what: "reads return the local replica's unconfirmed state", pkg: "internal/server/api", test: "TestReadsAreVerified"},
 	{name: "empty-argument-accepted", promise: "-", what: "an empty argument counts as none", pkg: "internal/cli", test: "TestEveryCommandRefusesEmptyNames"},
 	{name: "repository-without-parent", promise: "P28", what: "a repository is created below an empty mount point", pkg: "internal/storage/restic", test: "TestRepositoryIsCreatedOnlyIfItsParentExists"},
+	{name: "unreadable-snapshot-unreported", promise: "P28", what: "a list that lacks an unreadable snapshot counts as complete", pkg: "internal/storage/restic", test: "TestUnreadableSnapshotHidesOnlyItself"},
 	{name: "revert-is-not-asked", promise: "P41", what: "a rollback takes a volume away without a confirmation", pkg: "internal/server/api", test: "TestUnconfirmedRequestsLoseNothing", says: "P41: "},
 	{name: "request-key-ignored", promise: "P7", what: "the idempotency key is ignored", pkg: "internal/server/api", test: "TestOneKeyIsDoneOnce"},
 	{name: "signal-before-shut", promise: "P18", what: "a program gets its stop signal while connections are on their way", pkg: "internal/relay", test: "TestPlannedMovesLoseNothing", scene: "TestPortsUnderOneFault/relay-kill"},
