@@ -182,7 +182,7 @@ func TestFlagsCannotLeaveOutTheVolume(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(source.Dir, "owners"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for flags, want := range map[string]string{"--dry-run": "no snapshot", "--exclude data": `lacks "data"`} {
+	for flags, want := range map[string]string{"--dry-run": "no snapshot", "--exclude data": `lacks "data"`, "--exclude data/*": `lacks "data"`} {
 		c.Env = append(c.Env[:1], backupFlagsVariable+"="+flags)
 		_, err := c.Store(t.Context(), []Source{source})
 		requireError(t, err, want)
@@ -190,6 +190,10 @@ func TestFlagsCannotLeaveOutTheVolume(t *testing.T) {
 	if backups, err := c.List(t.Context(), "shop"); err != nil || len(backups) > 0 {
 		t.Errorf("the list is %v (%v)", backups, err)
 	}
-	c.Env = append(c.Env[:1], backupFlagsVariable+"=--exclude data/cache")
-	mustStore(t, c, source)
+	// The volume may have nothing but an excluded file so far, and the flags may list what is to be stored.
+	for _, flags := range []string{"--exclude data/cache", "--exclude data/rows", "--exclude data/* --exclude !data/rows"} {
+		c.Env = append(c.Env[:1], backupFlagsVariable+"="+flags)
+		source.At++
+		mustStore(t, c, source)
+	}
 }

@@ -1,7 +1,6 @@
 package restic
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -134,46 +133,22 @@ func (c Client) storeOne(ctx context.Context, s Source, parent string) error {
 		err = errors.Join(err, listErr)
 	}
 	if err == nil && len(flags) > 0 {
-		return c.checkStored(ctx, s.Snapshot, slices.Concat(s.Entries, links))
+		return c.checkStored(ctx, s, slices.Concat(s.Entries, links), flags)
 	}
 	return err
-}
-
-// checkStored returns an error unless the repository has a snapshot with these entries at its top. With flags of the user,
-// restic can succeed without storing them. A snapshot that lacks an entry is removed, so that it never counts as a backup.
-func (c Client) checkStored(ctx context.Context, s Snapshot, entries []string) error {
-	all, err := c.listAll(ctx, tree.TreeName(s.Volume), transferPatience)
-	id := findSnapshotID(all, s)
-	if id == "" {
-		return cmp.Or(err, fmt.Errorf("restic has made no snapshot of %s; remove flags such as --dry-run from %s", s.Volume, backupFlagsVariable))
-	}
-	out, err := c.run(ctx, call{args: []string{"ls", "--no-lock", "--json", id, "/"}, patience: transferPatience})
-	if err != nil {
-		return err
-	}
-	isStored := make(map[string]bool)
-	for line := range bytes.Lines(out.stdout) {
-		var entry struct{ Path string }
-		if json.Unmarshal(line, &entry) == nil {
-			isStored[entry.Path] = true
-		}
-	}
-	for _, name := range entries {
-		if !isStored["/"+name] {
-			const format = "the snapshot of %s lacks %q, which a restore needs; in %s, exclude only paths below data, such as data/cache"
-			return errors.Join(fmt.Errorf(format, s.Volume, name, backupFlagsVariable), c.runWhenUnlocked(ctx, forgetCall(id)))
-		}
-	}
-	return nil
 }
 
 // makeAlias creates a symbolic link to the folder of a source, whose path is the same for all backups of the volume. restic
 // records that path. The policies of `restic forget` need this, because they apply to each path by itself.
 func (c Client) makeAlias(s Source) (string, error) {
-	alias := filepath.Join(c.AliasDir, strings.ReplaceAll(s.Volume, "/", "@")+"+"+s.Identity)
+	alias := c.aliasOf(s)
 	_ = os.Remove(alias) // a killed process may have left it
 	if err := os.MkdirAll(c.AliasDir, 0o700); err != nil {
 		return alias, err
 	}
 	return alias, os.Symlink(s.Dir, alias)
+}
+
+func (c Client) aliasOf(s Source) string {
+	return filepath.Join(c.AliasDir, strings.ReplaceAll(s.Volume, "/", "@")+"+"+s.Identity)
 }
