@@ -12,6 +12,8 @@ type Value struct {
 	// Items holds the elements of a list or a map, in the order of the file.
 	Items                 []*Value
 	IsList, IsMap, IsNull bool
+	// IsText is true for a scalar that YAML reads as text, such as "555" with its quotes, unlike a number or a boolean.
+	IsText bool
 	// Tag is the YAML tag of the value, such as "!reset". Only [ReadDocuments] sets it.
 	Tag string
 }
@@ -56,7 +58,7 @@ func ReadDocuments(name string, data []byte, tags ...string) (documents []*Value
 // *bytesLeft is negative.
 func (n *node) toValue(bytesLeft *int) *Value {
 	const punctuation = 8 // approximate bytes for indentation, colon and line break
-	v := &Value{Line: n.line, Text: n.text, Tag: n.tag, IsList: n.typ == listValue, IsMap: n.typ == mapValue, IsNull: n.typ == nullValue}
+	v := &Value{Line: n.line, Text: n.text, Tag: n.tag, IsList: n.typ == listValue, IsMap: n.typ == mapValue, IsNull: n.typ == nullValue, IsText: n.typ == textValue}
 	*bytesLeft -= punctuation + len(n.text)
 	if *bytesLeft < 0 {
 		return v

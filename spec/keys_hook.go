@@ -24,6 +24,9 @@ var hookTable = table[tree.Hook]{name: "hook", doc: "A command of a hook, or of 
 			doc: "Run it as the user of the node, without the `user`, `group`, `capabilities`, `writes` and `no_new_privs` of the child, as `+` does in a systemd unit. " +
 				"The child's user must not be able to change its program, and it gets no `env_file` that this user can change."},
 			boolKind(), false, func(h *tree.Hook) *bool { return &h.Privileged }),
+		bind(entry[tree.Hook]{name: "with_entrypoint", field: "Hook.UsesEntrypoint", examples: []any{true},
+			doc: "In a container, the words of `run` become arguments of the entry point, as those of the child's `run` do."},
+			boolKind(), false, func(h *tree.Hook) *bool { return &h.UsesEntrypoint }),
 	}}
 
 // hookEntries returns the keys for the hooks of a program, its reload, and the files that it watches.
@@ -66,7 +69,7 @@ func hookKind() kind[tree.Hook] {
 		},
 		write: func(h tree.Hook) string {
 			h.Timeout = cmp.Or(h.Timeout, tree.DefaultHookTimeout)
-			if h.Timeout == tree.DefaultHookTimeout && !h.IgnoreFailure && !h.Privileged && !beginsWithCommand(h.Argv) {
+			if h.Timeout == tree.DefaultHookTimeout && !h.IgnoreFailure && !h.Privileged && !h.UsesEntrypoint && !beginsWithCommand(h.Argv) {
 				return run.write(h.Argv)
 			}
 			return full.write(h)

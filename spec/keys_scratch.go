@@ -16,7 +16,7 @@ type scratchItem struct {
 }
 
 var emptyScratchTable = table[scratchItem]{name: "scratch",
-	doc: "An item of `scratch` that starts empty, as a tmpfs does. It needs `image`. What is left out is taken from the image's folder. Without such a folder, the owner is root and the mode is 1777.",
+	doc: "An item of `scratch` that starts empty. It needs `image`. An owner or a mode that is left out is taken from the image's folder. Without such a folder, the owner is root and the mode is 1777.",
 	entries: []entry[scratchItem]{
 		bind(entry[scratchItem]{name: "empty", required: true, field: "Container.EmptyScratch", doc: "Path of the folder inside the container.", examples: []any{"/run/app"}},
 			textKind(), "", func(s *scratchItem) *string { return &s.path }),
@@ -26,6 +26,18 @@ var emptyScratchTable = table[scratchItem]{name: "scratch",
 			optionalKind(intKind(0, tree.MaxContainerID)), nil, func(s *scratchItem) **int { return &s.GID }),
 		bind(entry[scratchItem]{name: "mode", field: "EmptyFolder.Mode", doc: "Permissions of the folder, in octal digits.", examples: []any{"700"}},
 			optionalKind(folderModeKind()), nil, func(s *scratchItem) **int { return &s.Mode }),
+		bind(entry[scratchItem]{name: "in_memory", field: "EmptyFolder.InMemory", examples: []any{true},
+			doc: "Makes the folder a tmpfs, whose files count against `limits.memory`. They reach a disk only if the node swaps."},
+			boolKind(), false, func(s *scratchItem) *bool { return &s.InMemory }),
+		bind(entry[scratchItem]{name: "size", field: "EmptyFolder.Size", examples: []any{"64MiB"},
+			doc: "How much the folder can hold. The default is half of the node's memory. It needs `in_memory`."},
+			memoryKind(), 0, func(s *scratchItem) *int64 { return &s.Size }),
+		bind(entry[scratchItem]{name: "exec", field: "EmptyFolder.Exec", examples: []any{true},
+			doc: "Allows running programs from the folder. It needs `in_memory`; a folder on the disk always allows that."},
+			boolKind(), false, func(s *scratchItem) *bool { return &s.Exec }),
+		bind(entry[scratchItem]{name: "read_only", field: "EmptyFolder.ReadOnly", examples: []any{true},
+			doc: "The folder stays empty, and only hides what the image has there. It needs `in_memory`."},
+			boolKind(), false, func(s *scratchItem) *bool { return &s.ReadOnly }),
 	}}
 
 // scratchEntry returns the key scratch, which sets Container.Scratch and Container.EmptyScratch.
@@ -46,6 +58,10 @@ func scratchListKind() kind[[]scratchItem] {
 		}
 		item, ok = long.read(r, n)
 		item.isEmpty = true
+		if ok && item.HasMountOptions() && !item.InMemory {
+			r.addError(n, "add in_memory: true", "size, exec and read_only are for a scratch folder in memory")
+			return item, false
+		}
 		return item, ok
 	}
 	items := map[string]any{"anyOf": []any{short.schema, long.schema}}

@@ -28,6 +28,9 @@ var volumeTable = table[tree.Volume]{name: "volume", doc: "The long form of a vo
 		bind(entry[tree.Volume]{name: "subfolder", field: "Volume.Subfolder", examples: []any{"wp-content/uploads"},
 			doc: "The container sees only this folder of the volume, which is created if it is missing. It may also be a file that the volume has. It needs `image`."},
 			checkedTextKind("a folder inside the volume", subpathHint), "", func(v *tree.Volume) *string { return &v.Subfolder }),
+		bind(entry[tree.Volume]{name: "no_copy", field: "Volume.NoCopy", examples: []any{true},
+			doc: "A new volume does not start with what the image has at `path`."},
+			boolKind(), false, func(v *tree.Volume) *bool { return &v.NoCopy }),
 	}}
 
 func volumesEntry() entry[draft] {
@@ -38,15 +41,23 @@ func volumesEntry() entry[draft] {
 		volumesKind(), nil, func(d *draft) *[]tree.Volume { return &d.program.Volumes })
 }
 
+func volumeNamesEntry() entry[treeDraft] {
+	return bind(entry[treeDraft]{name: "volume_names", field: "Spec.VolumeNames", examples: []any{map[string]any{"data": "orders-live"}},
+		doc: "`apply` records here the `name` of each volume of a Compose project. It has no effect, but a change is [a risk](risks.md)."},
+		dictKind("a map of volumes and their names", textKind(), checkVolumeName), nil, func(t *treeDraft) *map[string]string { return &t.spec.VolumeNames })
+}
+
+func checkVolumeName(name string) string {
+	if !tree.ValidPortName(name) {
+		return fmt.Sprintf("%q cannot be the name of a volume, which has 1 to 32 letters, digits, '-' and '_'", textutil.Shorten(name, maxQuoted))
+	}
+	return ""
+}
+
 // volumesKind accepts the name of a volume, a list of names, or a map of names and listings. It sorts a map by name.
 func volumesKind() kind[[]tree.Volume] {
 	name := map[string]any{"type": []any{"string", "number", "boolean"}, "pattern": "^[A-Za-z0-9_-]{1,32}$"}
-	dict := dictKind("a map of names and paths", volumeListingsKind(), func(name string) string {
-		if !tree.ValidPortName(name) {
-			return fmt.Sprintf("%q cannot be the name of a volume, which has 1 to 32 letters, digits, '-' and '_'", textutil.Shorten(name, maxQuoted))
-		}
-		return ""
-	})
+	dict := dictKind("a map of names and paths", volumeListingsKind(), checkVolumeName)
 	return kind[[]tree.Volume]{
 		schema: map[string]any{"anyOf": []any{name, map[string]any{"type": "array", "items": name, "maxItems": maxVolumes}, dict.schema}},
 		read: func(r *reader, n *node) ([]tree.Volume, bool) {

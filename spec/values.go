@@ -92,17 +92,18 @@ func intKind(least, most int) kind[int] {
 	}
 }
 
-// boolKind accepts true or false.
+// boolKind accepts true or false, in the three spellings that all versions of YAML have.
 func boolKind() kind[bool] {
 	return kind[bool]{
 		schema: map[string]any{"type": "boolean"},
 		read: func(r *reader, n *node) (bool, bool) {
-			if n.typ == bareValue && (n.text == "true" || n.text == "false") {
-				return n.text == "true", true
+			isBoolean := slices.Contains([]string{"true", "True", "TRUE", "false", "False", "FALSE"}, n.text)
+			if n.typ == bareValue && isBoolean {
+				return strings.EqualFold(n.text, "true"), true
 			}
 			hint := ""
 			switch word := strings.ToLower(n.text); {
-			case n.typ == textValue && (n.text == "true" || n.text == "false"):
+			case isBoolean:
 				hint = "leave out the quotes"
 			case slices.Contains([]string{"yes", "on", "y", "1"}, word):
 				hint = "write true"

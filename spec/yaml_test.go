@@ -225,7 +225,8 @@ func TestDocumentsShareAnchorsAndLimits(t *testing.T) {
 		t.Fatalf("got %d documents, %v", len(documents), err)
 	}
 	want := []*Value{
-		{Key: "b", Line: 4, Text: "1"}, {Key: "c", Line: 5, IsNull: true, Tag: "!x"}, {Key: "d", Line: 6, Text: "null", Tag: "!x"}, {Key: "e", Line: 7, Text: "f"},
+		{Key: "b", Line: 4, Text: "1", IsText: true}, {Key: "c", Line: 5, IsNull: true, Tag: "!x"},
+		{Key: "d", Line: 6, Text: "null", IsText: true, Tag: "!x"}, {Key: "e", Line: 7, Text: "f", IsText: true},
 	}
 	if got := documents[1].Items; !reflect.DeepEqual(got, want) {
 		asJSON, _ := json.Marshal(got)

@@ -25,6 +25,8 @@ type Hook struct {
 	IgnoreFailure bool `json:"ignore_failure,omitempty"`
 	// Privileged runs the command as the user of the node, without the restrictions of the program.
 	Privileged bool `json:"privileged,omitempty"`
+	// UsesEntrypoint gives Argv to the entry point of the container, like Program.Argv. Without a container it has no effect.
+	UsesEntrypoint bool `json:"uses_entrypoint,omitempty" level:"9" key:"with_entrypoint, or pre_start"`
 }
 
 // Reload makes a running program read its configuration again. Exactly one of its fields is set.

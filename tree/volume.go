@@ -20,6 +20,8 @@ type Volume struct {
 	ReadOnly bool `json:"read_only,omitempty" level:"3"`
 	// Subfolder is a relative path inside the volume. If it is set, a container sees only that folder at Path.
 	Subfolder string `json:"subfolder,omitempty" level:"3"`
+	// NoCopy keeps a new volume from starting with what the image has at Path.
+	NoCopy bool `json:"no_copy,omitempty" level:"9"`
 	// Generation and Opened are set only in an Order. Generation identifies the copy of the volume that is current.
 	// The node must not start the worker on any other copy, nor on a copy that was sealed for a move whose number
 	// is at least Opened. With Generation 0 the worker must not start at all.

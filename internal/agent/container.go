@@ -24,6 +24,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 	}
 	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork}
 	c.Init, c.SignalsFirst, c.CapabilitiesForRoot = p.Container.Init, p.Container.SignalsFirst, p.Container.CapabilitiesForRoot
+	c.ReadOnly, c.UnsetEnv = p.Container.ReadOnly, p.Container.UnsetEnv
 	if len(p.Container.SecretAccess) > 0 {
 		c.SecretAccess = make(map[string]oci.FileAccess)
 	}
@@ -56,7 +57,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 		}
 	}
 	for i, v := range f.Volumes {
-		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Subfolder: v.Subfolder, Path: p.Volumes[i].Path, ReadOnly: v.ReadOnly, IsVolume: true})
+		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Subfolder: v.Subfolder, Path: p.Volumes[i].Path, ReadOnly: v.ReadOnly, IsVolume: true, NoCopy: p.Volumes[i].NoCopy})
 	}
 	return c
 }

@@ -55,7 +55,7 @@ func isVersion1(root *Value) bool {
 
 func (l *loader) convertValue(from *spec.Value, origin Value) *Value {
 	v := &Value{
-		Key: from.Key, Text: from.Text, IsList: from.IsList, IsMap: from.IsMap, IsNull: from.IsNull,
+		Key: from.Key, Text: from.Text, IsList: from.IsList, IsMap: from.IsMap, IsNull: from.IsNull, IsText: from.IsText,
 		File: origin.File, Line: from.Line, dir: origin.dir, tag: from.Tag,
 	}
 	l.countWork(workPerValue + len(v.Key) + len(v.Text))

@@ -80,7 +80,7 @@ type Project struct {
 	Files []string
 	// EnvFiles has the absolute paths of the existing env files that any file or COMPOSE_ENV_FILES names, even if they are not used.
 	EnvFiles []string
-	// Services are in the order of the files.
+	// Services are in the order of the files. They include the jobs.
 	Services []*Service
 	// Other is a map of the remaining top-level keys, such as volumes and networks.
 	Other *Value
@@ -120,6 +120,7 @@ type loader struct {
 	files   map[string]fileContent // by absolute path
 	noted   map[string]bool        // remarks and problems that the project already has
 	extends map[string][]*Value    // for Service.Extends, by the name of the service
+	isJob   map[string]bool        // by the names of all services and jobs
 	work    int
 }
 
@@ -133,7 +134,7 @@ func Load(in Input) (*Project, error) {
 	l := &loader{
 		Input: in, project: &Project{Environment: make(map[string]string), setVariables: make(map[string]bool), emptyVariables: make(map[string]bool)},
 		files: map[string]fileContent{in.inputPath(): {text: in.Text}}, noted: make(map[string]bool),
-		extends: make(map[string][]*Value),
+		extends: make(map[string][]*Value), isJob: make(map[string]bool),
 	}
 	err := l.loadProject()
 	if l.work > maxWork { // other errors may be a consequence of this one
@@ -261,6 +262,7 @@ func (s *scope) loadFiles(paths []string) (*Value, error) {
 	}
 	root := &Value{IsMap: true}
 	for _, document := range documents {
+		document = s.adoptJobs(document)
 		s.prepareDocument(document)
 		document, err := s.addIncludes(document, paths)
 		if err != nil {

@@ -86,6 +86,7 @@ func (s *scope) readExtendedServices(file *Value) (*Value, error) {
 	}
 	root := &Value{IsMap: true}
 	for _, document := range documents {
+		document = moveJobsToServices(document)
 		s.prepareDocument(document)
 		s.rebaseEnvFiles(document)
 		root = s.mergeValues(s.removeTags(root), document, "")
@@ -198,7 +199,7 @@ func (s *scope) resolveInheritedVariables(environment *Value) {
 // addResources adds the resources of an included project to a document. If both have a resource with the
 // same name, the document's is merged into the other.
 func (l *loader) addResources(document, included *Value) *Value {
-	kinds := []string{"services", "jobs", "volumes", "networks", "secrets", "configs", "models"}
+	kinds := []string{"services", "volumes", "networks", "secrets", "configs", "models"}
 	for _, v := range included.Items {
 		if !slices.Contains(kinds, v.Key) {
 			l.project.Unmerged = append(l.project.Unmerged, v)

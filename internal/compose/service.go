@@ -16,6 +16,8 @@ type Service struct {
 	Settings *Value
 	// Extends has each key extends that was followed for the service. Settings no longer has them.
 	Extends []*Value
+	// IsJob is true for an entry of jobs.
+	IsJob bool
 	// Err says why the service is incomplete.
 	Err error
 	// Dir is the folder of the project that has the service.
@@ -94,7 +96,7 @@ func (s *scope) decodeService(v, secrets, configs *Value, activeProfiles []strin
 	profiles := v.Get("profiles").itemTexts()
 	s.countWork(len(profiles) * len(activeProfiles))
 	service := &Service{
-		Name: v.Key, Settings: v, Err: v.Get("extends").failure, Dir: v.dir, Extends: s.extends[v.Key],
+		Name: v.Key, Settings: v, Err: v.Get("extends").failure, Dir: v.dir, Extends: s.extends[v.Key], IsJob: s.isJob[v.Key],
 		Image: v.Get("image").Text, HasBuild: !v.Get("build").IsNull,
 		Entrypoint: DecodeCommand(v.Get("entrypoint")), Command: DecodeCommand(v.Get("command")),
 		Dependencies: decodeDependencies(v), HostNames: decodeHostNames(v),

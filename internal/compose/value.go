@@ -17,6 +17,8 @@ type Value struct {
 	Text                  string
 	Items                 []*Value
 	IsList, IsMap, IsNull bool
+	// IsText is as in spec.Value.
+	IsText bool
 	// File is the name of the value's file, relative to Input.Dir. It is empty for the input itself.
 	File string
 	Line int

@@ -8,6 +8,7 @@ const (
 	DataUnreachable   Code = "data_unreachable"    // a child no longer finds its data
 	VolumeSplit       Code = "volume_split"        // replicas begin or cease to have a volume each
 	VolumeUnused      Code = "volume_unused"       // a volume is left unused while another is created
+	VolumeName        Code = "volume_name"         // a volume of a Compose project gets another name, but keeps its data
 	VolumeUser        Code = "volume_user"         // a writer of a shared volume gets another user
 	SeveralWriters    Code = "several_writers"     // several processes begin to write to one volume
 	OlderCode         Code = "older_code"          // a volume gets older code than has run on it

@@ -40,6 +40,7 @@ func Compare(c Comparison, advice Advisor) List {
 	}
 	l.addLostCopies(names)
 	l.addUnusedVolumes()
+	l.addChangedVolumeNames()
 	l.addLostSites()
 	for _, port := range slices.Sorted(maps.Keys(c.LostPorts)) {
 		l.risks.AddMild(AddressLost, "the port "+port+" goes away, but is used by "+textutil.AndList(c.LostPorts[port]),

@@ -103,3 +103,23 @@ func TestVolumeThatDoesNotExistHasNoRisk(t *testing.T) {
 		t.Errorf("got %v", risks)
 	}
 }
+
+func TestChangedNameOfAnExistingVolumeIsHarmful(t *testing.T) {
+	for _, c := range []struct {
+		old, now string
+		volumes  []string
+		want     int
+	}{
+		{"test", "live", []string{"shop/data"}, 1},
+		{"", "live", []string{"shop/data"}, 0},
+		{"live", "live", []string{"shop/data"}, 0},
+		{"test", "live", nil, 0},
+	} {
+		running, next := parseChildren(t, db), parseChildren(t, db)
+		running.VolumeNames, next.VolumeNames = map[string]string{"data": c.old}, map[string]string{"data": c.now}
+		got := Compare(Comparison{Running: running, Next: next, Volumes: c.volumes}, TreeFileAdvisor{})
+		if len(got) != c.want || c.want > 0 && Code(got[0].Code) != VolumeName {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

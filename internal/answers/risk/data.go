@@ -162,6 +162,17 @@ func (l *comparer) addUnusedVolumes() {
 	}
 }
 
+// addChangedVolumeNames lists the existing volumes whose recorded name changes. Under Docker, that would select other data.
+func (l *comparer) addChangedVolumeNames() {
+	for _, volume := range listVolumes(l.after) {
+		old, now := l.Running.VolumeNames[volume], l.Next.VolumeNames[volume]
+		if old != "" && now != "" && old != now && l.HasVolume(volume) {
+			l.risks.AddHarmful(VolumeName, fmt.Sprintf("the volume %s gets the name %q, but keeps the data of %q", volume, textutil.Shorten(now, 100), textutil.Shorten(old, 100)),
+				"restore its previous `name`; for other data, give the volume another key than "+volume+", and fill it with `selfware-node volumes import`")
+		}
+	}
+}
+
 // listVolumes returns the names of the volumes of some workers, sorted.
 func listVolumes(workers map[string]*tree.ChildSpec) (names []string) {
 	for _, w := range workers {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/urfave/cli/v2"
 
@@ -100,6 +101,10 @@ func (in *ComposeInput) ConvertProject(c *cli.Context, cl *client.Client) (*comp
 	if cl != nil {
 		o.FetchRunning = func(name string) (tree.Spec, error) { return FetchRunning(c.Context, cl, name) }
 		o.FetchIsProject = func(name string) (bool, error) { return FetchIsProject(c.Context, cl, name) }
+		o.FetchLevel = sync.OnceValues(func() (int, error) {
+			status, err := cl.Status(c.Context)
+			return status.Cluster.Level, err
+		})
 	}
 	p, err := importer.ConvertProject(in.File, in.data, o)
 	if err != nil {

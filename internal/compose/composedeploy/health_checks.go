@@ -96,7 +96,7 @@ func (p *Project) WarnOfHealthCheck(c *tree.ChildSpec, check image.HealthCheck, 
 	for _, word := range check.Test {
 		words = append(words, quote(word))
 	}
-	for key, d := range map[string]time.Duration{"interval": check.Interval, "timeout": check.Timeout, "start_period": check.StartPeriod} {
+	for key, d := range map[string]time.Duration{"interval": check.Interval, "timeout": check.Timeout, "start_period": check.StartPeriod, "start_interval": check.StartInterval} {
 		if d > 0 {
 			keys = append(keys, fmt.Sprintf(", %s: %v", key, d))
 		}

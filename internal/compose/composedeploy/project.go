@@ -22,6 +22,8 @@ type Options struct {
 	FetchRunning func(name string) (tree.Spec, error)
 	// FetchIsProject, if it is set, reports whether the cluster says that this running tree is a Compose project.
 	FetchIsProject func(name string) (bool, error)
+	// FetchLevel, if it is set, returns the level of the cluster.
+	FetchLevel func() (int, error)
 	// FindLocalNode returns the name of the node that has the folders of this machine, or says why that is not known. If it is nil,
 	// the host name is used.
 	FindLocalNode func() (string, error)

@@ -33,7 +33,6 @@ var composeReasons = []skipReason{
 	{"deploy.placement*", "see needs, nodes and spread"},
 	{"deploy.update_config* deploy.rollback_config", "see update"},
 	{"healthcheck* deploy.restart_policy* deploy.mode deploy.replicas scale restart", "it has no effect with the other settings, or no equivalent"},
-	{"jobs", "write a child with a schedule for each of these jobs"},
 	{"cgroup* container_name device_cgroup_rules ipc isolation pid runtime security_opt sysctls userns_mode uts use_api_socket",
 		"there is no container"},
 	{"version annotations label* deploy.labels develop models provider x-*", "it only affects compose itself"},
@@ -41,8 +40,6 @@ var composeReasons = []skipReason{
 	{"pre_start.*", "a step runs with the image and the settings of its service; to give it its own, " + useMigration},
 	{"post_start.* pre_stop.*", "a hook runs with the user, folder and environment of its child"},
 }
-
-const useMigration = "make it a service, and wait for that with " + compose.ConditionCompleted + " in depends_on"
 
 func fromCompose(src *source, d *draft) error {
 	project, err := compose.Load(compose.Input{Dir: src.dir, Name: src.name, Text: src.text, ReadFile: src.readFile, LookUpEnv: os.LookupEnv})
@@ -81,7 +78,7 @@ func (p *composeProject) convertServices() (err error) {
 			return err
 		}
 	}
-	p.warnOfUnusedKeys()
+	p.checkAllKeys()
 	return p.groupIntoStagesAndConnect()
 }
 
@@ -145,13 +142,13 @@ type composeService struct {
 	isDependency   bool
 	mentionedBy    []*composeService // the services that have one of its host names in their settings or files
 	laterStages    int               // the number of stages after its own stage
-	unsetVariables []string          // the variables without a value that the environment of the import did not have
+	unsetVariables []string          // those of environment that have no value, not even from the caller
 	// inferredPorts has the ports of this service that any service mentions, as in db:5433.
 	inferredPorts map[int]bool
 	routes        []*routeGroup // that a proxy has to this service
 	outside       outsideValues
 	hookSettings  []*setting // the keys of all its hooks
-	unknownKeys   []string   // those of which warnOfUnusedKeys has warned
+	mistakenKeys  []string   // those that checkAllKeys has refused
 	// scratchEntries has the converted items of scratch, by their paths.
 	scratchEntries map[string]*yamlEntry
 }
@@ -167,7 +164,7 @@ func sectionFromCompose(prefix string, v *compose.Value) *section {
 	sec := new(section)
 	var nested []*setting
 	for _, item := range v.Items {
-		s := &setting{Value: *toSpecValue(item), file: item.File, hasOutsideText: item.HasOutsideText()}
+		s := &setting{Value: *toSpecValue(item), file: item.File, origin: item, hasOutsideText: item.HasOutsideText()}
 		s.Key = prefix + s.Key
 		s.isPrivate = s.hasOutsideText && slices.Contains([]string{"command", "entrypoint", "test"}, item.Key)
 		if item.IsMap && slices.Contains(flattenedKeys, s.Key) {
@@ -204,6 +201,9 @@ func (s *composeService) addAfterDependencies() error {
 		case other == nil:
 			s.c.noteSkipped(what, fmt.Sprintf("there is no service %q", textutil.Shorten(on.Service, maxQuoted)))
 			continue
+		case other.IsJob:
+			s.refuseDependencyOnJob(on)
+			continue
 		case s.IsEnabled && !other.IsEnabled:
 			s.c.noteSkipped(what, "no profile of that service is active, so this child does not wait for it")
 			continue
@@ -227,10 +227,8 @@ func (s *composeService) convertToChild() {
 		s.c.leftOutBecause = s.Err.Error()
 	}
 	s.takeSetting("extends", "depends_on")
-	reasons := composeReasons
 	if s.Image != "" || s.HasBuild {
 		s.convertAsImage()
-		reasons = imageReasons
 	} else {
 		s.convertProcess()
 		s.convertReplicas()
@@ -242,17 +240,26 @@ func (s *composeService) convertToChild() {
 	s.convertHealthcheck()
 	s.convertRestartPolicy()
 	s.convertPlacement()
+	s.convertTriggers()
 	if s.c.hasImage() {
 		s.warnOfDifferences()
-		s.noteRemainingKeysOfImage()
+		s.applyKeyRules(s.section)
 		s.c.escapeVariables()
 	}
-	s.noteUntakenSettings(&s.c.notes, reasons)
+	s.noteUntakenSettings(&s.c.notes, composeReasons)
+}
+
+// dropZerosOfHealthcheck removes the numbers that are 0, which stand for the defaults.
+func (s *composeService) dropZerosOfHealthcheck() {
+	s.settings = slices.DeleteFunc(s.settings, func(from *setting) bool {
+		return matchesRegexp(`^healthcheck\.(interval|timeout|retries|start_interval)$`, from.Key) && matchesRegexp(`^(0[.0]*[a-zµ]*)+$`, from.Text)
+	})
 }
 
 // convertHealthcheck turns the healthcheck into a readiness check, since compose does not restart
 // unhealthy containers.
 func (s *composeService) convertHealthcheck() {
+	s.dropZerosOfHealthcheck()
 	test := s.peekSetting("healthcheck.test")
 	s.hideOutsideText(test)
 	argv := s.encryptWords(test.itemTexts(), s.Settings.Get("healthcheck").Get("test"))
@@ -265,7 +272,10 @@ func (s *composeService) convertHealthcheck() {
 		argv = s.shellTestCommand(argv[1:])
 	case argv[0] == "CMD":
 		argv = argv[1:]
+	case argv[0] == "NONE":
+		return
 	default:
+		s.c.refuseKey("healthcheck.test", test.origin, "write a string, or a list that begins with CMD, CMD-SHELL or NONE")
 		return
 	}
 	c := s.c
@@ -299,7 +309,7 @@ func (s *composeService) convertRestartPolicy() {
 		return
 	default:
 		if from != nil && !matchesRegexp(`^(no|none|false)$`, when) {
-			c.noteSkipped(from, badValue+", so the service is never restarted; write always, unless-stopped, on-failure or \"no\", in lower case")
+			c.noteBadValue(from, badValue+", so the service is never restarted; write always, unless-stopped, on-failure or \"no\", in lower case")
 		}
 		c.setKey("restart_type", "temporary", from)
 		return
@@ -354,10 +364,20 @@ func (s *composeService) convertPlacement() {
 	s.c.setFromSetting("memory", s.takeSetting("mem_reservation", "deploy.resources.reservations.memory"), asBytes)
 	from := s.takeSetting("deploy.placement.constraints")
 	for _, v := range from.listItems() {
-		if m := cachedRegexp(`^node\.labels\.([^\s=!]+)\s*==\s*(.+)$`).FindStringSubmatch(v.Text); m != nil {
-			s.c.setKey("needs."+m[1], yamlQuote(m[2]), from)
-		} else {
-			s.c.noteSkipped(&setting{Key: from.Key, Text: v.Text, Line: v.Line, file: from.file}, "the key needs can only require that a node label has a given value")
+		var key, value string
+		if m := cachedRegexp(`^\s*([^\s=!]+)\s*==\s*(.*\S)\s*$`).FindStringSubmatch(v.Text); m != nil {
+			key, value = m[1], m[2]
+		}
+		switch label, isLabel := strings.CutPrefix(key, "node.labels."); {
+		case isLabel && label != "":
+			s.c.setKey("needs."+label, yamlQuote(value), from)
+		case key == "node.hostname" && s.c.valueOf("nodes") == "":
+			s.c.pinToNodes(value)
+			s.c.findKey("nodes").from, s.c.findKey("move_after").from = from, from
+		case key == "node.platform.os" && strings.EqualFold(value, "linux"):
+		default:
+			s.c.noteBadValue(&setting{Key: from.Key, Text: v.Text, Line: v.Line, file: from.file},
+				"a constraint can only require one node.hostname, or a value in node.labels; give the nodes a label for it")
 		}
 	}
 }

@@ -1,23 +1,25 @@
 package importer
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/tree"
 )
 
-func TestTmpfsStartsEmptyWithItsOwnerAndMode(t *testing.T) {
+func TestTmpfsIsInMemoryWithItsOptions(t *testing.T) {
 	long := func(mode string) string { return "volumes: [{type: tmpfs, target: /t, tmpfs: {mode: " + mode + "}}]" }
 	dir := writeFlatProject(t)
 	for keys, want := range map[string]tree.EmptyFolder{
 		"tmpfs: /t/":                           {},
 		"volumes: [{type: tmpfs, target: /t}]": {},
 		"tmpfs: '/t:uid=70,gid=0,mode=0700'":   {UID: new(70), GID: new(0), Mode: new(0o700)},
-		"tmpfs: ['/t:rw,exec,mode=1777', /u]":  {Mode: new(0o1777)},
+		"tmpfs: ['/t:rw,exec,mode=1777', /u]":  {Mode: new(0o1777), Exec: true},
 		"tmpfs: ['/t:uid=1', '/t:uid=2']":      {UID: new(2)},
 		"tmpfs: '/t:mode=0'":                   {Mode: new(0)},
 		long("0"):                              {},
@@ -27,14 +29,18 @@ func TestTmpfsStartsEmptyWithItsOwnerAndMode(t *testing.T) {
 		long("511"):                            {Mode: new(0o777)},
 		long("1023"):                           {Mode: new(0o1777)},
 		long("1777"):                           {Mode: new(0o1777)},
+		long("'555'"):                          {Mode: new(0o555)},
+		long("0, size: 1m"):                    {Size: 1 << 20},
+		"tmpfs: '/t:size=64k,ro,noexec'":       {Size: 64 << 10, ReadOnly: true},
 		long("755"):                            {Mode: new(0o755)},
 
-		"tmpfs: /t, x-selfware: {scratch: [/u, {empty: /t, uid: 5, mode: 0770}]}": {UID: new(5), Mode: new(0o770)},
+		"tmpfs: /t, x-selfware: {scratch: [/u, {empty: /t, uid: 5, mode: 0770, in_memory: True}]}": {UID: new(5), Mode: new(0o770)},
 	} {
 		p, text := convertFlat(dir, imageCase{keys: keys}, compose.Flags{})
 		if p == nil {
 			t.Fatal(text)
 		}
+		want.InMemory = true
 		if got, isEmpty := p.Tree.Children[0].Program.Container.EmptyScratch["/t"]; !isEmpty || !reflect.DeepEqual(got, want) || len(p.Warnings) > 0 {
 			t.Errorf("%s: got %s with the warnings %q", keys, text, p.Warnings)
 		}
@@ -43,7 +49,7 @@ func TestTmpfsStartsEmptyWithItsOwnerAndMode(t *testing.T) {
 
 func TestRunningServiceKeepsItsScratchFolder(t *testing.T) {
 	const plain, owned = "tmpfs: /t", "tmpfs: '/t:uid=70'"
-	const advice = "x-selfware: {scratch: [{empty: /t, uid: 70}]}"
+	const advice = "x-selfware: {scratch: [{empty: /t, uid: 70, in_memory: true}]}"
 	var running tree.Spec
 	for _, step := range []struct {
 		keys, empty, warning string
@@ -51,8 +57,10 @@ func TestRunningServiceKeepsItsScratchFolder(t *testing.T) {
 	}{
 		{plain + ", x-selfware: {scratch: /t}", "", "", true},
 		{owned, "", advice, false},
-		{plain, "", "", false},
-		{"tmpfs: [/t, /new]", "/new", "", true},
+		{plain, "", "stays on the node's disk", false},
+		{"tmpfs: [/t, /new]", "/new", "/t stays", true},
+		{plain + ", x-selfware: {scratch: [{empty: /t, uid: 70}]}", "/t", "", true},
+		{owned, "/t", advice, false},
 		{owned + ", " + advice, "/t", "", true},
 		{owned, "/t", "", false},
 		{plain + ", x-selfware: {scratch: /t}", "", "", true},
@@ -79,15 +87,14 @@ func TestValuesWithAnotherEffectThanUnderDockerAreNamed(t *testing.T) {
 		{"cap_add: [SYS_NICE]", "", "rtprio", "cap_add: [SYS_NICE], ulimits: {nice: 30}"},
 		{"cap_add: [SYS_RESOURCE]", "", "set them in `ulimits`", "cap_add: [SYS_RESOURCE], ulimits: {nofile: 99}"},
 		{"cap_add: [MKNOD], ulimits: {nofile: 99}", "", "MKNOD has no effect", "cap_add: [SYS_PTRACE, NET_ADMIN], cap_drop: [KILL]"},
-		{"tmpfs: '/t:size=1m,noexec,rw'", "", "no effect: size, noexec", "tmpfs: '/t:rw,exec'"},
-		{"tmpfs: '/t:uid=70000'", "", "the uid of the tmpfs is not used", "tmpfs: '/t:uid=65535'"},
-		{"volumes: [{type: tmpfs, target: /t, read_only: true}]", "", "no effect: ro", "tmpfs: '/dev/shm:size=1g'"},
-		{"volumes: ['d:/d:rw,nocopy']", "", "what the image has", "volumes: ['d:/d:rw,z']"},
+		{"tmpfs: '/t:size=50%'", "", "the option size cannot be used", "tmpfs: '/t:rw,exec,nosuid'"},
+		{"tmpfs: '/t:uid=70000'", "", "the option uid cannot be used", "tmpfs: '/t:uid=65535'"},
+		{"tmpfs: '/t:huge=always'", "", "the option huge", "tmpfs: '/dev/shm:size=1g'"},
 		{"volumes: ['./conf:/c:ro,rslave']", "", "no such setting", "volumes: ['./conf:/c:ro,rprivate']"},
 		{bind + "./none}]", "", "the folder is missing", bind + "./empty}]"},
 		{"user: ':70'", "", "Docker uses root", "user: '0:70'"},
 		{"platform: linux/arm/v7", "", "its own architecture", "platform: linux/arm64/v8"},
-		{"sysctls: [net.ipv4.ip_unprivileged_port_start=1024]", "", "any port", "sysctls: [net.ipv4.ip_unprivileged_port_start=0]"},
+		{"sysctls: [net.ipv4.ip_unprivileged_port_start=1024]", "", "no such setting", "sysctls: [net.ipv4.ip_unprivileged_port_start=0]"},
 		{"post_start: [{command: x}], healthcheck: {test: ok}", "", "after the health check", "post_start: [{command: x}]"},
 		{"deploy: {restart_policy: {delay: 9s}}", "b: {image: b}", "the same delay", "deploy: {restart_policy: {max_attempts: 2}}"},
 		{"logging: {options: {max-size: 10m, max-file: 9}}", "", "32 MiB", "logging: {options: {max-size: 10m, max-file: 3}}"},
@@ -98,10 +105,12 @@ func TestValuesWithAnotherEffectThanUnderDockerAreNamed(t *testing.T) {
 		{"secrets: [{source: key, mode: rw}]", "", "such as 0400", "secrets: [{source: key, mode: 0440}]"},
 	} {
 		p, text := convertFlat(dir, imageCase{keys: c.keys, others: c.others}, compose.Flags{})
-		if p == nil {
-			t.Fatal(text)
-		}
-		if len(p.Warnings) != 1 || !strings.Contains(p.Warnings[0], c.want) || strings.Contains(text, "memlock") {
+		switch isError := matchesRegexp(`^(tmpfs|volumes|user|sysctls|secrets):`, c.keys); {
+		case isError || p == nil:
+			if !isError || p != nil || !strings.Contains(text, c.want) {
+				t.Errorf("%s: want %q, as an error: %v, got %s", c.keys, c.want, isError, text)
+			}
+		case len(p.Warnings) != 1 || !strings.Contains(p.Warnings[0], c.want) || strings.Contains(text, "memlock"):
 			t.Errorf("%s: want one warning with %q, got %q for %s", c.keys, c.want, p.Warnings, text)
 		}
 		if p, text = convertFlat(dir, imageCase{keys: c.harmless, others: c.others}, compose.Flags{}); p == nil {
@@ -130,5 +139,101 @@ func TestWordsAfterTheScriptOfAHealthCheckAreItsArguments(t *testing.T) {
 	joined := convertWithRunning(t, imageCase{keys: `healthcheck: {test: "test $$(id -u) = $$1 sh 0"}`}, tree.Spec{}).Tree
 	if next := convertWithRunning(t, words, joined); !reflect.DeepEqual(next.Tree, joined) {
 		t.Errorf("a service that runs with the joined words would restart:\n%s", next.Text)
+	}
+}
+
+func TestKeysWithCounterpartsAreHonoured(t *testing.T) {
+	dir := writeFlatProject(t)
+	for _, c := range []imageCase{
+		{"umask: '0077', read_only: true", "", `umask: "077"`, "read_only: false"},
+		{"ports: ['81:80'], deploy: {placement: {constraints: [node.hostname == n2, node.platform.os == linux]}}", "", "move_after: never nodes: [n2]", "replicas"},
+		{"image: app, pre_start: [{command: [migrate], image: app}]", "", "{run: [migrate], with_entrypoint: true}", "after_start"},
+		{"pre_start: [{entrypoint: [sh, -c], command: [migrate]}]", "", "{run: [sh, -c, migrate]}", "with_entrypoint"},
+		{"post_start: [{command: [warm]}]", "", "{run: [warm]}", "with_entrypoint"},
+		{"healthcheck: {test: ok, interval: 0s, timeout: 0, retries: 0, start_interval: 0m0s}", "", "interval: 30s", "threshold"},
+		{"environment: [B, SHOP_NONE], env_file: app.env", "", "env_unset: [B, SHOP_NONE]", "$(id)"},
+		{"volumes: ['d:/d:nocopy']", "", "{path: /d, no_copy: true}", "volume_names"},
+	} {
+		if p, text := convertFlat(dir, c, compose.Flags{}); p == nil || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) {
+			t.Errorf("%s: want %q without %q, got %s", c.keys, c.want, c.unwanted, text)
+		}
+	}
+}
+
+func TestUnchangedServiceOfAnEarlierVersionDoesNotRestart(t *testing.T) {
+	for keys, earlier := range map[string]string{
+		"tmpfs: '/t:size=1m'":                        "x-selfware: {scratch: [{empty: /t}]}",
+		"pre_start: [{command: [migrate, '$$(a)']}]": "pre_start: [{command: [migrate, '$$(a)'], entrypoint: []}]",
+		"environment: [SHOP_NONE]":                   "labels: []",
+		"volumes: ['d:/d:nocopy']":                   "volumes: ['d:/d']",
+	} {
+		running := convertWithRunning(t, imageCase{keys: earlier}, tree.Spec{}).Tree
+		if next := convertWithRunning(t, imageCase{keys: keys}, running); !reflect.DeepEqual(next.Tree, running) {
+			t.Errorf("%s: the service would restart:\n%s", keys, next.Text)
+		}
+	}
+}
+
+func TestNamesOfVolumesAreRecorded(t *testing.T) {
+	file, running := writeKeyProject(t), tree.Spec{}
+	for _, step := range []struct {
+		mounts, definition, want string
+		level                    int
+	}{
+		{"['d:/d']", "{}", "", 9},
+		{"['d:/d']", "{name: test}", "", 8},
+		{"['d:/d']", "{name: test}", "test", 9},
+		{"[]", "{name: live}", "test", 9},
+		{"['d:/d']", "{external: true}", "d", 9},
+		{"['d:/d']", "{}", "shop_d", 9},
+	} {
+		text := "name: shop\nservices: {a: {image: a, volumes: " + step.mounts + "}}\nvolumes: {d: " + step.definition + "}"
+		p, err := ConvertProject(file, []byte(text), composedeploy.Options{
+			FetchRunning: func(string) (tree.Spec, error) { return running, nil },
+			FetchLevel:   func() (int, error) { return step.level, nil },
+		})
+		must(t, err)
+		if running = p.Tree; running.VolumeNames["d"] != step.want {
+			t.Errorf("%+v: got %v", step, running.VolumeNames)
+		}
+	}
+}
+
+func TestJobsAreConvertedAndMergedLikeServices(t *testing.T) {
+	const project = `name: shop
+services: {db: {image: db}}
+jobs:
+  base: {image: tool, triggers: {manual: true}, environment: [A=1], depends_on: [db]}
+  mail: {extends: base, triggers: {schedule: [{cron: "0 3 * * *", timezone: Europe/Paris}]}}
+---
+`
+	file := writeKeyProject(t)
+	for override, want := range map[string]string{
+		"jobs: {mail: {environment: [A=2]}}":                        "base manual 1, mail 0 3 * * * 2, ",
+		"jobs: !reset null":                                         "",
+		"jobs: !override {a: {image: a, triggers: {manual: true}}}": "a manual , ",
+		"x-selfware: {ignore: [jobs]}":                              "",
+		"services: {mail: {image: a}}":                              "error: cannot have the same name",
+		"services: {db: {depends_on: [mail]}}":                      "error: nothing can wait for the job mail",
+		"jobs: {mail: {triggers: {schedule: ['@daily']}}}":          "error: only one schedule",
+		"jobs: {a: {image: a}}":                                     "error: would never run",
+		"jobs: {a: {image: a, triggers: {schedule: [nightly]}}}":    "error: a: triggers",
+	} {
+		p, err := ConvertProject(file, []byte(project+override), composedeploy.Options{})
+		if text, isError := strings.CutPrefix(want, "error: "); isError || err != nil {
+			if !isError || err == nil || !strings.Contains(err.Error(), text) {
+				t.Errorf("%s: want %q, got %v", override, want, err)
+			}
+			continue
+		}
+		got := ""
+		for _, c := range p.Tree.Children {
+			if c.Job != nil {
+				got += c.ID + " " + cmp.Or(c.Job.Schedule, "manual") + " " + c.Program.Env["A"] + ", "
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", override, got, want)
+		}
 	}
 }

@@ -20,7 +20,7 @@ const keptLogBytes = 32 << 20
 // warnOfDifferences checks a service with an image.
 func (s *composeService) warnOfDifferences() {
 	if v := s.Settings.Get("user"); strings.HasPrefix(v.Text, ":") {
-		s.c.warnOfKey("user", v, "without a name before the colon, Docker uses root, but here the user of the image applies; name the user")
+		s.c.refuseKey("user", v, "without a name before the colon, Docker uses root, but here the user of the image applies; name the user")
 	}
 	if v := s.Settings.Get("platform"); !s.HasBuild && matchesRegexp(`^linux/`, v.Text) && !matchesRegexp(`^linux/(amd64|x86.64|arm64|aarch64)\b`, v.Text) {
 		s.c.warnOfKey("platform", v, "it has no effect, because each node runs the image for its own architecture")
@@ -30,6 +30,9 @@ func (s *composeService) warnOfDifferences() {
 	}
 	if v := s.Settings.Get("deploy").Get("restart_policy").Get("delay"); s.p.isFlat() && s.c.backoff != (tree.Backoff{}) && len(s.p.Services) > 1 {
 		s.c.warnOfKey("deploy.restart_policy.delay", v, "all services of a project have the same delay, which is that of the first service that has one")
+	}
+	if v := s.Settings.Get("healthcheck"); len(v.Items) > 0 && !s.replacesImageCheck() && !s.adjustsImageCheck() {
+		s.c.warnOfKey("healthcheck", v, "it is not used without a test; write a string, or a list that begins with CMD or CMD-SHELL")
 	}
 	s.warnOfLargeLog()
 	s.warnOfSecondAddresses()
@@ -85,25 +88,40 @@ func (p *composeProject) ownerOfHostName(name string) string {
 	return p.hostNameOwners[name]
 }
 
-// warnOfMountOptions warns of the options of an entry of volumes that droppedServiceKeys cannot judge: those of the short syntax,
+// warnOfMountOptions checks the options of an entry of volumes that serviceKeyRules cannot judge: those of the short syntax,
 // and create_host_path.
 func (st *serviceStorage) warnOfMountOptions(m composedata.Mount) {
 	if m.Target != path.Clean(m.From.Get("target").Text) && !strings.Contains(m.From.Text, ":"+m.Target) {
 		return // it is a path inside the entry
 	}
-	if parts := strings.Split(m.From.Text, ":"); len(parts) > 2 {
-		options := strings.Split(parts[2], ",")
-		if !m.IsBind && slices.Contains(options, "nocopy") {
-			st.c.warnOfKey("volumes.volume.nocopy", m.From, volumeIsFilled)
-		}
-		if slices.ContainsFunc(options, cachedRegexp(`^r?(shared|slave)$`).MatchString) {
-			st.c.warnOfKey("volumes.bind.propagation", m.From, noSuchMountSetting)
+	for _, option := range listShortOptions(m.Mount) {
+		switch {
+		case matchesRegexp(`^r?(shared|slave)$`, option):
+			st.c.refuseKey("volumes.bind.propagation", m.From, noSuchMountSetting)
+		case !matchesRegexp(`^(|ro|rw|z|Z|nocopy|r?private|cached|delegated|consistent)$`, option):
+			st.c.refuseKey("volumes", m.From, "an option of the mount is not known; check its spelling, as in ./conf:/conf:ro")
 		}
 	}
 	v := m.From.Get("bind").Get("create_host_path")
 	if m.Kind == composedata.Data && !hasOnlyTexts(truePattern)(v) && !pathExists(m.Source) && !st.runsWithVolume(m.Volume.Name) {
-		st.c.warnOfKey("volumes.bind.create_host_path", v, "it has no effect: the folder is missing, so it becomes a volume, which is empty unless you import its data")
+		st.c.refuseKey("volumes.bind.create_host_path", v, "it has no effect: the folder is missing, so it becomes a volume, which is empty unless you import its data")
 	}
+}
+
+// listShortOptions returns the options of an entry such as data:/data:ro,nocopy.
+func listShortOptions(m compose.Mount) []string {
+	if parts := strings.Split(m.From.Text, ":"); len(parts) > 2 {
+		return strings.Split(parts[2], ",")
+	}
+	return nil
+}
+
+// startsWithoutCopy reports whether a mount has nocopy. That matters only for a new volume, so a running service need not restart for it.
+func (s *composeService) startsWithoutCopy(m composedata.Mount) bool {
+	isAsked := !m.IsBind && (m.From.Get("volume").Get("nocopy").IsTrue() || slices.Contains(listShortOptions(m.Mount), "nocopy"))
+	return isAsked && s.mayBehaveAsUnderDocker(func(running *tree.Program) bool {
+		return !slices.ContainsFunc(running.Volumes, func(v tree.Volume) bool { return v.Name == m.Volume.Name && v.Path == m.Target && !v.NoCopy })
+	})
 }
 
 func (s *composeService) runsWithVolume(name string) bool {
@@ -128,14 +146,16 @@ func (s *composeService) shellTestCommand(words []string) []string {
 	if len(words) < 2 {
 		return joined
 	}
-	unescape := func(word string) string { return strings.ReplaceAll(word, "$$(", "$(") }
 	if running := s.findRunningProgram(); running != nil {
-		isJoined := func(argv []string) bool {
-			return slices.Equal(mapStrings(argv, unescape), mapStrings(joined, unescape))
-		}
-		if running.Readiness != nil && isJoined(running.Readiness.Exec) || running.Probe != nil && isJoined(running.Probe.Exec) {
+		if running.Readiness != nil && isSameCommand(running.Readiness.Exec, joined) || running.Probe != nil && isSameCommand(running.Probe.Exec, joined) {
 			return joined
 		}
 	}
 	return append(shellCommand(words[0]), words[1:]...)
+}
+
+// isSameCommand compares two commands, whether or not escapeVariables has changed them.
+func isSameCommand(a, b []string) bool {
+	unescape := func(word string) string { return strings.ReplaceAll(word, "$$(", "$(") }
+	return slices.Equal(mapStrings(a, unescape), mapStrings(b, unescape))
 }

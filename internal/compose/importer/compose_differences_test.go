@@ -68,9 +68,9 @@ func TestPortOfASharedEnvFile(t *testing.T) {
 func TestWarningsOfDifferencesFromCompose(t *testing.T) {
 	dir := writeFlatProject(t)
 	for keys, want := range map[string]string{
-		"pull_policy: always": "", "pull_policy: missing": "", "pull_policy: allways": "write always", "pull_policy: build": "no service builds",
+		"pull_policy: always": "", "pull_policy: missing": "", "pull_policy: build": "no service builds",
 		"pull_policy: always, build: .": "never pulled", "pull_policy: build, build: .": "", "pull_policy: build, x-selfware: {ignore: [pull_policy]}": "",
-		"image: shop-web": "give web `image: shop-web`", "image: shop-test-web": "", "image: other/shop-web": "", "restart: ALWAYS": "never restarted",
+		"image: shop-web": "give web `image: shop-web`", "image: shop-test-web": "", "image: other/shop-web": "",
 	} {
 		p, text := convertFlat(dir, imageCase{keys: keys, others: "web: {build: .}"}, compose.Flags{ProjectName: "shop-test"})
 		if p == nil {

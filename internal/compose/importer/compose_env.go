@@ -11,13 +11,14 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/tree"
 )
 
 // convertEnvironment converts environment, and returns the variables to which it gives a value.
 func (s *composeService) convertEnvironment() map[string]string {
 	from := s.takeSetting("environment")
 	if len(from.listItems()) != len(s.Environment) {
-		s.c.noteSkipped(from, "a variable is not NAME=value in a list, or NAME: value in a map")
+		s.c.noteBadValue(from, "a variable is not NAME=value in a list, or NAME: value in a map")
 	}
 	own := make(map[string]string)
 	for _, v := range s.Environment {
@@ -25,6 +26,8 @@ func (s *composeService) convertEnvironment() map[string]string {
 			s.inheritVariable(v.Name, from)
 			if value, isSet := s.outside.variables[v.Name]; isSet {
 				own[v.Name] = value
+			} else if s.c.hasImage() && s.p.src.countCopies(1) {
+				s.unsetVariables = append(s.unsetVariables, v.Name)
 			}
 		} else {
 			s.c.setEnv(v.Name, v.Value, from)
@@ -45,8 +48,6 @@ func (s *composeService) inheritVariable(name string, from *setting) {
 			s.c.setEnv(name, s.p.src.countExpansion(value), from)
 			s.outside.setVariable(name, value)
 			s.c.addRemark("%s is filled in from the environment of the import.", textutil.Shorten(name, maxQuoted))
-		} else if s.p.src.countCopies(1) {
-			s.unsetVariables = append(s.unsetVariables, textutil.Shorten(name, maxQuoted))
 		}
 		return
 	}
@@ -55,6 +56,37 @@ func (s *composeService) inheritVariable(name string, from *setting) {
 		return
 	}
 	s.c.appendToList("env_inherit", yamlQuote(name), from)
+}
+
+// removeUnsetVariables keeps the image from setting the variables that environment names without a value. The key would restart a
+// running service, although its image seldom has such a variable, so that service gets the key only on request.
+func (s *composeService) removeUnsetVariables() {
+	if len(s.unsetVariables) == 0 {
+		return
+	}
+	from, names := s.peekSetting("environment"), yamlList(s.unsetVariables)
+	restartsAnyway := func(running *tree.Program) bool {
+		losesValue := slices.ContainsFunc(s.unsetVariables, func(name string) bool { return hasVariable(running, name) })
+		return losesValue || len(running.Container.UnsetEnv) > 0
+	}
+	switch {
+	case s.hasOwnKey("env_unset"):
+	case s.mayBehaveAsUnderDocker(restartsAnyway) && !s.p.isBelowLevel9():
+		s.c.setKey("env_unset", names, from)
+		if s.p.isFlat() {
+			s.c.addWarning("environment: these variables have no value here, so they are not set: %s", strings.Join(mapStrings(s.unsetVariables, shortenName), ", "))
+		}
+	default:
+		s.c.warnOfKey("environment", from.origin, fmt.Sprintf("some variables have no value here, but keep any value that the image gives them; "+
+			"to remove them, which restarts the service, deploy once with `%s: {env_unset: %s}`", extensionKey, names))
+	}
+}
+
+func shortenName(name string) string { return textutil.Shorten(name, maxQuoted) }
+
+func hasVariable(p *tree.Program, name string) bool {
+	_, isPlain := p.Env[name]
+	return isPlain || p.SecretEnv[name] != ""
 }
 
 // convertEnvFiles refers to the env files if a node would read them as Compose does. Otherwise it copies
@@ -106,7 +138,7 @@ func (s *composeService) copyEnvFile(f compose.EnvFile, own map[string]string, f
 	for _, e := range f.Entries {
 		_, isOverridden := own[e.Name]
 		switch {
-		case isOverridden:
+		case isOverridden, slices.Contains(s.unsetVariables, e.Name):
 		case e.IsBare:
 			s.inheritVariable(e.Name, from)
 		default:

@@ -37,7 +37,7 @@ func (s *composeService) extension() *compose.Value {
 	return s.Settings.Get(extensionKey)
 }
 
-func (s *composeService) isJob() bool { return !s.extension().Get("schedule").IsNull }
+func (s *composeService) isJob() bool { return s.IsJob || !s.extension().Get("schedule").IsNull }
 
 // hasOwnURL reports whether x-selfware gives the service a URL.
 func (s *composeService) hasOwnURL() bool {
@@ -99,10 +99,8 @@ func (p *composeProject) writeRootKeys() {
 
 // applyExtension gives the child the keys of the service's x-selfware.
 func (s *composeService) applyExtension() {
-	if s.isJob() { // Compose's policy is for a program that keeps running
-		for _, key := range []string{"restart_type", "max_restarts", "on_exhausted"} {
-			s.c.setKey(key, "", nil)
-		}
+	if s.isJob() {
+		s.dropRestartPolicy()
 	}
 	var forSite []*compose.Value
 	for _, v := range s.p.listExtensionKeys(s.extension()) {
@@ -258,7 +256,7 @@ func formatFlow(v *spec.Value) string {
 		return "{" + strings.Join(items, ", ") + "}"
 	case v.IsList:
 		return "[" + strings.Join(items, ", ") + "]"
-	case matchesRegexp(`^(true|false|\d[\w.]*)$`, v.Text): // a variable may have supplied it, so quotes say nothing about its type
+	case matchesRegexp(`^(true|True|TRUE|false|False|FALSE|\d[\w.]*)$`, v.Text): // a variable may have supplied it, so quotes say nothing about its type
 		return v.Text
 	}
 	return yamlQuote(v.Text)

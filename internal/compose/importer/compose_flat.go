@@ -25,6 +25,8 @@ type flatTree struct {
 	composedeploy.Project
 	mistakes []string
 	unset    []*compose.Value // the values that use a variable which is not set
+	// fetchLevel is composedeploy.Options.FetchLevel.
+	fetchLevel func() (int, error)
 	// replacesTreeFile is set if the running tree does not come from this conversion.
 	replacesTreeFile bool
 }
@@ -81,6 +83,7 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 		}
 	}
 	if err == nil {
+		p.flat.fetchLevel = o.FetchLevel
 		err = p.convertToFlatTree(o.FindLocalNode)
 	}
 	if err != nil {
@@ -122,11 +125,13 @@ func loadFlatProject(path string, data []byte, flags compose.Flags) (*composePro
 	return p, p.flat.joinErrors()
 }
 
-// keepEnabledServices removes the services whose profiles are not active, and the dependencies on them.
+// keepEnabledServices removes the services whose profiles are not active, the jobs if ignore has that key, and the dependencies
+// on them.
 func (p *composeProject) keepEnabledServices() {
 	isEnabled := make(map[string]bool)
 	p.flat.Services = make(map[string]*compose.Service)
 	for _, s := range p.Services {
+		s.IsEnabled = s.IsEnabled && !(s.IsJob && listIgnoredKeys(p.Other).coversKey("jobs"))
 		isEnabled[s.Name] = s.IsEnabled
 		p.flat.Services[toIdentifier(s.Name)] = s
 	}
@@ -157,6 +162,7 @@ func (p *composeProject) convertToFlatTree(findNode func() (string, error)) (err
 		return err
 	}
 	p.writeRootKeys()
+	p.recordVolumeNames()
 	for _, s := range p.services {
 		s.collectNotes()
 		if s.c.leftOutBecause == "" {
@@ -167,7 +173,7 @@ func (p *composeProject) convertToFlatTree(findNode func() (string, error)) (err
 			s.allowImageCheck()
 		}
 	}
-	p.flat.Warnings = append(p.flat.Warnings, p.d.warnings...)
+	p.collectProjectNotes()
 	if err := p.flat.joinErrors(); err != nil {
 		return err
 	}
@@ -202,7 +208,6 @@ func (s *composeService) noteFlatDependency(on compose.Dependency, other *compos
 		s.p.flat.addError("%s: %s: write %s, %s or %s", s.Name, describeComposeItem("condition", on.Condition, on.Options),
 			compose.ConditionStarted, compose.ConditionHealthy, compose.ConditionCompleted)
 	}
-	s.warnOfDependencyOptions(on)
 	if on.Condition == compose.ConditionCompleted {
 		other.convertToMigration()
 	}
@@ -245,7 +250,7 @@ func (s *composeService) chooseUpdateOrder() {
 	writesFiles := slices.ContainsFunc(s.p.data.Mounts[s.Name], func(m composedata.Mount) bool {
 		return !m.IsReadOnly && (m.Kind == composedata.Data || m.Kind == composedata.Host)
 	})
-	mustBeAlone := s.usesHostNetwork() || slices.ContainsFunc(own.Items, func(v *compose.Value) bool {
+	mustBeAlone := s.usesHostNetwork() || s.IsJob || s.c.valueOf("move_after") == "never" || slices.ContainsFunc(own.Items, func(v *compose.Value) bool {
 		return slices.Contains([]string{"volumes", "mounts", "exclusive", "each_node", "schedule", "network"}, v.Key)
 	})
 	switch {

@@ -101,16 +101,15 @@ func (s *composeService) collectNotes() {
 		return
 	}
 	ignored, withoutValues := listIgnoredKeys(s.Settings), s.newOutsideTextRemover()
-	if len(s.unsetVariables) > 0 {
-		c.noteSkipped("environment", "these variables have no value here, so they are not set unless an env_file or the image sets them: "+strings.Join(s.unsetVariables, ", "))
-	}
 	for i, note := range slices.Concat(c.warnings, c.skipped) {
 		key, cannotWork := c.keyOfSkipped[note]
 		key = cmp.Or(key, cachedRegexp(`^[\w.-]*`).FindString(note)) // the note about a setting begins with its key
 		note = withoutValues.Replace(note)
 		switch {
 		case ignored.coversKey(key):
-		case i >= len(c.warnings) && slices.Contains(s.unknownKeys, key): // it has a more exact warning
+		case i >= len(c.warnings) && slices.Contains(s.mistakenKeys, key): // it has a more exact note
+		case cannotWork && slices.Contains(s.mistakenKeys, key) && isMisspelling(note):
+			f.addError("%s: %s", s.Name, note)
 		case cannotWork && key == routesKey:
 			f.addError("%s: %s. To publish the service, give it `%s: {url: URL, ignore: [%s]}`; without url, it stays private", s.Name, note, extensionKey, key)
 		case cannotWork:
@@ -119,6 +118,25 @@ func (s *composeService) collectNotes() {
 			f.Warnings = append(f.Warnings, s.Name+": "+note)
 		}
 	}
+}
+
+// collectProjectNotes is collectNotes for the keys outside the services.
+func (p *composeProject) collectProjectNotes() {
+	for _, note := range p.d.warnings {
+		switch key := p.d.keyOfSkipped[note]; {
+		case key == "" || key == routesKey:
+			p.flat.Warnings = append(p.flat.Warnings, note)
+		case isMisspelling(note):
+			p.flat.addError("%s", note)
+		default:
+			p.flat.addError("%s. Add `%s: {ignore: [%s]}` at the top of the file to deploy without that", note, extensionKey, key)
+		}
+	}
+}
+
+// isMisspelling reports whether a note is about an unknown key or value. Such an error does not advise ignore.
+func isMisspelling(note string) bool {
+	return strings.Contains(note, unknownKey) || strings.Contains(note, unknownValue)
 }
 
 // explainRefusals reports the errors in the tree file at the lines of the Compose files from which they come.

@@ -17,36 +17,6 @@ import (
 // A service with image or build becomes a child with the key image. This file converts its program.
 // See also compose_storage.go, compose_ports.go, compose_hosts.go and compose_stages.go.
 
-// unneededKeys have no effect on how a child with an image works.
-const unneededKeys = "annotations label* deploy.labels develop attach pull_* shm_size tty cgroup* isolation logging* " +
-	"healthcheck.* deploy.endpoint_mode volume_driver"
-
-// unsupportedKeys ask for something that a child with an image cannot have, and without which it will probably fail.
-var unsupportedKeys = []skipReason{
-	{"privileged userns_mode", "a container has no privileges on its machine" + runOnMachine},
-	{"devices device_cgroup_rules gpus deploy.resources.reservations.devices", "a container gets no devices" + runOnMachine},
-	{"use_api_socket", noDockerAPI},
-	{"pid ipc uts", "a container shares no namespace with its machine or with another container; if the service needs that, keep it in Docker"},
-	{"network_mode", "a container has a network of its own, or the network of its machine with network: host; " +
-		"let it reach the other service by its name instead of localhost"},
-	{"external_links", "add the name to hosts, with an address or with a child"},
-	{"platform runtime", "nodes run only Linux images, with runc or crun; keep this service in Docker"},
-}
-
-// imageReasons take the place of composeReasons for a child with an image.
-var imageReasons = slices.Concat([]skipReason{
-	{"read_only", "the program may change the files of its image, and the changes are lost when it exits"},
-	{"stdin_open", "a program has no input"},
-	{"dns*", "the container uses the name servers of its node"},
-	{"domainname mac_address sysctls security_opt storage_opt", "a container has no such setting"},
-}, composeReasons)
-
-const (
-	noDockerAPI = "Docker does not run the containers, so its API knows nothing about them; " +
-		"configure the service with the names of the other services instead, or remove it"
-	runOnMachine = "; run this program without an image, in a tree file of its own, or keep it in Docker"
-)
-
 func (p *composeProject) hasImages() bool {
 	return slices.ContainsFunc(p.services, func(s *composeService) bool { return s.c.hasImage() })
 }
@@ -69,8 +39,9 @@ func (s *composeService) convertAsImage() {
 	s.c.setFromSetting("dir", s.takeSetting("working_dir"), asText)
 	s.convertUser()
 	s.copyAllEnvFiles(s.convertEnvironment())
-	if len(s.unsetVariables) > 0 {
-		s.c.addRemark("Not set, because the environment of the import did not have them: %s.", strings.Join(s.unsetVariables, ", "))
+	s.removeUnsetVariables()
+	if s.takeEnabled("read_only") {
+		s.c.setKey("read_only", "true", s.peekSetting("read_only"))
 	}
 	s.convertOpenInput()
 	s.convertStorage()
@@ -147,7 +118,7 @@ func (s *composeService) convertPullPolicy(isBuilt bool) {
 	case policy.Text == "build":
 		s.c.noteSkipped(policy, "no service builds this image, so it comes from its registry; write never to use the image that Docker has")
 	case !matchesRegexp(`^(always|daily|weekly|refresh|every_\w+)$`, policy.Text):
-		s.c.noteSkipped(policy, badValue+"; write always, missing or never")
+		s.c.noteBadValue(policy, badValue+"; write always, missing or never")
 	case isBuilt:
 		s.c.noteSkipped(policy, "the project builds this image, so it is never pulled; remove build to use the image of the registry")
 	case !s.p.isFlat():
@@ -241,42 +212,6 @@ func (s *composeService) addStartupCheck() {
 	c.setFromSetting("probe.interval", s.takeSetting("healthcheck.start_interval"), asSeconds)
 	c.setKey("probe.timeout", readiness.valueOf("timeout"), nil)
 	c.setKey("probe.start_timeout", formatDuration(max(minStartTimeout, 2*startPeriod)), nil)
-}
-
-// noteRemainingKeysOfImage warns of the keys that cannot work, and lists the keys that are not needed.
-func (s *composeService) noteRemainingKeysOfImage() {
-	s.takeMatchingKeys("x-*")
-	s.takeIfMatches("platform", "linux(/.*)?")
-	s.takeIfMatches("runtime", "runc|crun")
-	s.takeIfMatches("ipc", "private|shareable")
-	for _, key := range []string{"privileged", "read_only", "use_api_socket"} {
-		s.takeIfMatches(key, falsePattern)
-	}
-	if slices.Equal(s.peekSetting("sysctls").itemTexts(), []string{"net.ipv4.ip_unprivileged_port_start"}) {
-		s.takeSetting("sysctls")
-		if v := s.Settings.Get("sysctls"); !hasOnlyTexts("0")(v) {
-			s.c.warnOfKey("sysctls", v, "it has no effect, because any user of a container may listen on any port")
-		}
-	}
-	if s.p.isFlat() {
-		for _, from := range s.takeMatchingKeys("sysctls") {
-			s.c.warnOfSkipped(from.Key, from, "a container has no such setting")
-		}
-	}
-	for _, reason := range unsupportedKeys {
-		for _, from := range s.takeMatchingKeys(reason.keys) {
-			if from.Text != "" || len(from.Items) > 0 {
-				s.c.warnOfSkipped(from.Key, from, reason.why)
-			}
-		}
-	}
-	var unneeded []string
-	for _, from := range s.takeMatchingKeys(unneededKeys) {
-		unneeded = append(unneeded, from.Key)
-	}
-	if len(unneeded) > 0 {
-		s.c.addRemark("Not needed here: %s.", strings.Join(unneeded, ", "))
-	}
 }
 
 // describeComposeItem names one item of a list in a comment, such as "ports=80:80 (line 4)".

@@ -71,7 +71,7 @@ func mergeImageCheck(own *compose.Value, check image.HealthCheck) *compose.Value
 		test.Items = append(test.Items, &compose.Value{Text: word})
 	}
 	merged := &compose.Value{Key: own.Key, IsMap: true, Items: []*compose.Value{test}}
-	for key, ofImage := range map[string]time.Duration{"interval": check.Interval, "timeout": check.Timeout, "start_period": check.StartPeriod, "start_interval": 0} {
+	for key, ofImage := range map[string]time.Duration{"interval": check.Interval, "timeout": check.Timeout, "start_period": check.StartPeriod, "start_interval": check.StartInterval} {
 		if given, _ := parseSeconds(own.Get(key).Text); given > 0 {
 			merged.Items = append(merged.Items, own.Get(key))
 		} else if ofImage > 0 {

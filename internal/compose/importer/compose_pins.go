@@ -2,6 +2,7 @@ package importer
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/tree"
@@ -13,7 +14,11 @@ import (
 // service keeps the nodes that it has, wherever the command runs, because other nodes would restart it.
 func (s *composeService) pinFlatService(findNode func() (string, error)) {
 	data, _ := s.c.findDataInHostMounts()
-	isDecided := s.hasOwnKey("move_after") && s.c.valueOf("move_after") != "never" || s.c.valueOf("each_node") == "true"
+	isDecided := s.hasOwnKey("move_after") && s.c.valueOf("move_after") != "never" || strings.EqualFold(s.c.valueOf("each_node"), "true")
+	if !s.hasOwnKey("move_after") && s.c.valueOf("move_after") == "never" { // a constraint names its node
+		s.pinToNodes()
+		return
+	}
 	if len(data) == 0 || isDecided {
 		return
 	}
@@ -75,7 +80,7 @@ func (s *composeService) findKeyAgainstPin() string {
 	switch own := s.extension(); {
 	case own.Get("update").Get("order").Text == string(tree.StartFirst):
 		return "order: start_first"
-	case own.Get("rebalance").Text == "true":
+	case own.Get("rebalance").IsTrue():
 		return "rebalance"
 	case !own.Get("mirror").IsNull:
 		return "mirror"

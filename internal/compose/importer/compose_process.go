@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/tree"
 )
 
 // convertProcess converts the settings of a service that runs directly on the machine.
@@ -20,7 +21,6 @@ func (s *composeService) convertProcess() {
 	c.setKey("dir", yamlQuote(s.Dir), nil)
 	c.setFromSetting("dir", s.takeSetting("working_dir"), func(dir string) (string, bool) { return asText(s.hostDirFor(dir)) })
 	s.convertUser()
-	c.setFromSetting("umask", s.takeSetting("umask"), asUmask)
 	s.convertEnvFiles(s.convertEnvironment())
 	s.convertProcessControls()
 	c.suggestSignalToFirst("Docker")
@@ -31,6 +31,7 @@ func (s *composeService) convertProcess() {
 // convertProcessControls converts the settings that work in the same way on the machine and in an image.
 func (s *composeService) convertProcessControls() {
 	c := s.c
+	c.setFromSetting("umask", s.takeSetting("umask"), asUmask)
 	c.setFromSetting("stop_signal", s.takeSetting("stop_signal"), asSignal)
 	c.setFromSetting("grace", s.takeSetting("stop_grace_period"), asSeconds)
 	s.convertHooks("before_start", "pre_start")
@@ -89,16 +90,45 @@ func (s *composeService) hostDirFor(dir string) string {
 func (s *composeService) convertHooks(key, name string) {
 	from := s.takeSetting(name)
 	if from != nil && !from.IsList {
-		s.c.noteSkipped(from, "it must be a list")
+		s.c.noteBadValue(from, "it must be a list")
 		return
 	}
 	for _, v := range s.Settings.Get(name).Items {
 		sec := sectionFromCompose(name+".", v)
 		argv := s.wordsOf(compose.DecodeCommand(v.Get("command")), cmp.Or(sec.takeSetting(name+".command"), from))
-		s.c.appendToList(key, hook{argv: s.encryptWords(argv, v.Get("command"))}.String(), from)
+		h := hook{argv: s.encryptWords(argv, v.Get("command"))}
+		if name == "pre_start" && s.c.hasImage() {
+			s.addEntrypointToStep(&h, sec, v)
+		}
+		s.c.appendToList(key, h.String(), from)
 		sec.takeIfMatches("pre_start.per_replica", truePattern)
+		if s.c.hasImage() {
+			s.applyKeyRules(sec)
+		}
 		sec.noteUntakenSettings(&s.c.notes, composeReasons)
 		s.hookSettings = append(s.hookSettings, sec.settings...)
+	}
+}
+
+// addEntrypointToStep lets a step of pre_start run like a container of the service's image. A step that already runs without
+// the entry point stays as it is, because it may rely on that.
+func (s *composeService) addEntrypointToStep(h *hook, sec *section, step *compose.Value) {
+	if step.Get("image").Text == s.Image {
+		sec.takeSetting("pre_start.image")
+	}
+	if own := step.Get("entrypoint"); !own.IsNull {
+		sec.takeSetting("pre_start.entrypoint")
+		words := s.wordsOf(compose.DecodeCommand(own), sec.peekSetting("pre_start.entrypoint"))
+		if !slices.Equal(words, []string{""}) {
+			h.argv = slices.Concat(s.encryptWords(words, own), h.argv)
+		}
+		return
+	}
+	runsWithout := func(old tree.Hook) bool { return !old.UsesEntrypoint && isSameCommand(old.Argv, h.argv) }
+	h.usesEntrypoint = s.mayBehaveAsUnderDocker(func(running *tree.Program) bool { return !slices.ContainsFunc(running.BeforeStart, runsWithout) })
+	if !h.usesEntrypoint && !s.hasOwnKey("before_start") {
+		s.c.warnOfKey("pre_start", step, "the step already runs without the entry point, and keeps doing so until its command changes; "+
+			"give it `entrypoint: []` to silence this warning")
 	}
 }
 
@@ -120,7 +150,7 @@ func (s *composeService) convertLimits() {
 	c.setFromSetting("limits.io_weight", s.takeSetting("blkio_config.weight"), asWeight(500))
 	from := s.takeSetting("ulimits")
 	if from != nil && !from.IsMap {
-		c.noteSkipped(from, "it must be a map")
+		c.noteBadValue(from, "it must be a map")
 		return
 	}
 	for _, v := range s.Settings.Get("ulimits").Items {

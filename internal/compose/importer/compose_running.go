@@ -22,3 +22,13 @@ func (s *composeService) mayBehaveAsUnderDocker(fitsRunning func(*tree.Program) 
 	running := s.findRunningProgram()
 	return running == nil || fitsRunning(running)
 }
+
+// isBelowLevel9 reports whether the cluster is known to refuse the keys of that level. The conversion then leaves out those that
+// protect nothing yet, so that an unchanged project can be deployed during an upgrade.
+func (p *composeProject) isBelowLevel9() bool {
+	if !p.isFlat() || p.flat.fetchLevel == nil {
+		return false
+	}
+	level, err := p.flat.fetchLevel()
+	return err == nil && level < 9
+}

@@ -1,6 +1,11 @@
 package importer
 
-// This file lists the keys of Compose. testdata/compose_keys.txt says how the conversion treats each key.
+import (
+	"slices"
+	"strings"
+)
+
+// This file lists the keys of Compose. compose_keys.go says what becomes of each key.
 
 // keySchema describes a part of a Compose file. The path of a key leaves out lists and the names that the user chooses,
 // as in networks.aliases.
@@ -9,8 +14,23 @@ type keySchema struct {
 	keysByPath map[string]string
 	// namedMaps has the paths of the maps whose keys the user chooses. keysByPath describes their values.
 	namedMaps string
-	dropped   []droppedKeys
+	// booleans has the paths of the keys that are true or false, and choices has the other keys with a fixed set of values.
+	booleans string
+	choices  map[string]choice
+	rules    []keyRule
 }
+
+// hasKey reports whether the schema has the key at path.
+func (s keySchema) hasKey(path string) bool {
+	parent, key, isNested := strings.CutLast(path, ".")
+	if !isNested {
+		parent, key = "", path
+	}
+	return slices.Contains(strings.Fields(s.keysByPath[parent]), key)
+}
+
+// choice has the values of a key, separated by spaces. Those in more are regular expressions, and are not suggested.
+type choice struct{ words, more string }
 
 var projectSchema = keySchema{
 	keysByPath: map[string]string{
@@ -32,11 +52,13 @@ var projectSchema = keySchema{
 		"networks.ipam.config": "aux_addresses gateway ip_range subnet",
 	},
 	namedMaps: "configs models networks secrets volumes",
-	dropped:   droppedProjectKeys,
+	booleans: `configs.external secrets.external volumes.external networks.attachable networks.enable_ipv4
+		networks.enable_ipv6 networks.external networks.internal`,
+	rules: projectKeyRules,
 }
 
 const (
-	// serviceKeys includes umask and volume_driver, which the converter knows although the current schema lacks them.
+	// serviceKeys includes triggers, which only a job has, and volume_driver, which the current schema lacks.
 	serviceKeys = `annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent command configs
 		container_name cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset
 		credential_spec depends_on deploy develop device_cgroup_rules devices dns dns_opt dns_search domainname
@@ -45,12 +67,12 @@ const (
 		memswap_limit models network_mode networks oom_kill_disable oom_score_adj pid pids_limit platform ports
 		post_start pre_start pre_stop privileged profiles provider pull_policy pull_refresh_after read_only restart
 		runtime scale secrets security_opt shm_size stdin_open stop_grace_period stop_signal storage_opt sysctls tmpfs
-		tty ulimits umask use_api_socket user userns_mode uts volume_driver volumes volumes_from working_dir`
+		triggers tty ulimits umask use_api_socket user userns_mode uts volume_driver volumes volumes_from working_dir`
 	buildKeys = `additional_contexts args cache_from cache_to context dockerfile dockerfile_inline entitlements
 		extra_hosts isolation labels network no_cache no_cache_filter platforms privileged provenance pull sbom secrets
 		shm_size ssh tags target ulimits`
 	attachmentKeys = `aliases driver_opts gw_priority interface_name ipv4_address ipv6_address link_local_ips
-		mac_address priority`
+		mac_address priority use_service_name_alias`
 	blkioKeys  = "device_read_bps device_read_iops device_write_bps device_write_iops weight weight_device"
 	deployKeys = "endpoint_mode labels mode placement replicas resources restart_policy rollback_config update_config"
 	deviceKeys = "capabilities count device_ids driver options"
@@ -85,6 +107,8 @@ var serviceSchema = keySchema{
 		"pre_stop":           execKeys,
 		"provider":           "options type",
 		"secrets":            grantKeys,
+		"triggers":           "manual schedule",
+		"triggers.schedule":  "concurrency cron missed_fires timezone",
 		"ulimits":            "hard soft",
 		"volumes":            "bind consistency image read_only source target tmpfs type volume",
 		"volumes.bind":       "create_host_path propagation recursive selinux",
@@ -114,5 +138,29 @@ var serviceSchema = keySchema{
 		"deploy.resources.reservations.generic_resources.discrete_resource_spec": "kind value",
 	},
 	namedMaps: "build.ulimits depends_on models networks ulimits",
-	dropped:   droppedServiceKeys,
+	booleans: `attach init oom_kill_disable privileged read_only stdin_open tty use_api_socket depends_on.required
+		depends_on.restart env_file.required healthcheck.disable networks.use_service_name_alias post_start.privileged
+		pre_start.per_replica pre_start.privileged pre_stop.privileged triggers.manual volumes.read_only
+		volumes.bind.create_host_path volumes.volume.nocopy`,
+	choices: map[string]choice{
+		"restart":                {"always unless-stopped on-failure no", `on-failure:\d+ none false`},
+		"pull_policy":            {"always missing never build daily weekly", `if_not_present refresh every_(\d+[wdhms])+`},
+		"cgroup":                 {words: "host private"},
+		"env_file.format":        {words: "raw"},
+		"ports.mode":             {words: "host ingress"},
+		"ports.protocol":         {"tcp udp", "(?i:tcp|udp|sctp)"},
+		"volumes.type":           {words: "bind volume tmpfs image cluster npipe"},
+		"volumes.bind.recursive": {words: "enabled disabled writable readonly"},
+		"volumes.bind.selinux":   {words: "z Z"},
+
+		"deploy.mode":                         {"replicated global", "replicated-job global-job"},
+		"deploy.endpoint_mode":                {words: "vip dnsrr"},
+		"deploy.restart_policy.condition":     {"any on-failure none", "always unless-stopped no"},
+		"deploy.rollback_config.order":        {words: "start-first stop-first"},
+		"deploy.update_config.order":          {words: "start-first stop-first"},
+		"deploy.update_config.failure_action": {words: "rollback pause continue"},
+		"triggers.schedule.concurrency":       {words: "forbid queue"},
+		"triggers.schedule.missed_fires":      {words: "one skip"},
+	},
+	rules: serviceKeyRules,
 }

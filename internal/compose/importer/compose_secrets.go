@@ -45,7 +45,7 @@ func (s *composeService) formatSecretFile(name string, secret compose.FileGrant)
 	owner, group := secret.From.Get("uid").Text, secret.From.Get("gid").Text
 	mode := parseFileMode(secret.From.Get("mode").Text)
 	if v := secret.From.Get("mode"); mode == 0 && v.Text != "" {
-		s.c.warnOfKey("secrets.mode", v, "it is not used; write permissions that let someone read the file, such as 0400")
+		s.c.refuseKey("secrets.mode", v, "it is not used; write permissions that let someone read the file, such as 0400")
 	}
 	switch info, err := os.Stat(secret.File); {
 	case err != nil || mode != 0 || !isClosedPrivateKey(secret.File, info):

@@ -108,6 +108,9 @@ func (st *serviceStorage) addVolume(m composedata.Mount) {
 	if m.IsReadOnly {
 		keys = append(keys, "read_only: true")
 	}
+	if st.startsWithoutCopy(m) {
+		keys = append(keys, "no_copy: true")
+	}
 	value := yamlQuote(m.Target)
 	if len(keys) > 1 {
 		value = "{" + strings.Join(keys, ", ") + "}"

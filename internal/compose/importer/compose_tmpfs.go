@@ -12,12 +12,10 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file converts each tmpfs to a scratch folder that starts empty.
+// This file converts each tmpfs to a scratch folder in memory.
 
-const tmpfsIsScratch = "a tmpfs becomes a writable folder on the node's disk, without a size or mount options of its own"
-
-// harmlessTmpfsOptions ask only for what a scratch folder does anyway.
-const harmlessTmpfsOptions = `^(|defaults|rw|exec|suid|nodev|(no|rel|strict|nodir)?atime|r?private)$`
+// harmlessTmpfsOptions ask for what a folder in memory does anyway, or change no result.
+const harmlessTmpfsOptions = `^(|defaults|nosuid|nodev|a?sync|dirsync|(no|rel|norel|strict|nostrict|dir|nodir)?atime|r?private)$`
 
 // tmpfsMount is an entry of tmpfs, or an entry of volumes that has that type.
 type tmpfsMount struct {
@@ -39,8 +37,15 @@ func (s *composeService) listShortTmpfs() (mounts []tmpfsMount) {
 
 func readLongTmpfs(m compose.Mount, from *setting) tmpfsMount {
 	t := tmpfsMount{target: m.Target, entry: m.From, from: from}
-	if mode := m.From.Get("tmpfs").Get("mode").Text; mode != "" && mode != "0" {
-		t.options = append(t.options, "mode="+tmpfsModeInOctal(mode))
+	switch mode := m.From.Get("tmpfs").Get("mode"); {
+	case mode.Text == "" || mode.Text == "0":
+	case mode.IsText && matchesRegexp(`^[0-7]+$`, mode.Text): // Compose reads a text as octal
+		t.options = append(t.options, "mode="+mode.Text)
+	default:
+		t.options = append(t.options, "mode="+tmpfsModeInOctal(mode.Text))
+	}
+	if size := m.From.Get("tmpfs").Get("size").Text; size != "" {
+		t.options = append(t.options, "size="+size)
 	}
 	if m.IsReadOnly {
 		t.options = append(t.options, "ro")
@@ -67,50 +72,58 @@ func (st *serviceStorage) addTmpfs(t tmpfsMount) {
 	if entry == nil || t.target == "/dev" { // the runtime mounts a tmpfs there
 		return
 	}
-	access := st.convertTmpfsOptions(t)
-	value := "{empty: " + yamlQuote(t.target) + access + "}"
-	startsEmpty := st.mayBehaveAsUnderDocker(func(running *tree.Program) bool {
-		_, isEmpty := running.Container.EmptyScratch[t.target]
-		return isEmpty || !slices.Contains(running.Container.Scratch, t.target)
-	})
-	isReplaced := slices.ContainsFunc(listValues(st.extension().Get("scratch")), func(v *compose.Value) bool { return pathOfScratch(v) == t.target })
-	switch {
-	case startsEmpty:
-		entry.value = value
-	case access != "" && !isReplaced:
-		st.c.warnOfKey(t.from.Key, t.entry, fmt.Sprintf("the owner and the mode of the tmpfs are not used, because the service already runs without them; "+
-			"to use them, add `%s: {scratch: [%s]}`", extensionKey, value))
+	if slices.ContainsFunc(listValues(st.extension().Get("scratch")), func(v *compose.Value) bool { return pathOfScratch(v) == t.target }) {
+		return
+	}
+	access, inMemory := st.convertTmpfsOptions(t)
+	onDisk := "{empty: " + yamlQuote(t.target) + access
+	entry.value = onDisk + inMemory + "}"
+	running := st.findRunningProgram()
+	if running == nil || !slices.Contains(running.Container.Scratch, t.target) || running.Container.EmptyScratch[t.target].InMemory {
+		return
+	}
+	st.c.warnOfKey("tmpfs", t.entry, fmt.Sprintf("%s stays on the node's disk, because the service already runs with it there; to move it into memory, "+
+		"which restarts the service, deploy once with `%s: {scratch: [%s]}`", t.target, extensionKey, entry.value))
+	entry.value = onDisk + "}"
+	if _, isEmpty := running.Container.EmptyScratch[t.target]; !isEmpty {
+		entry.value = yamlQuote(t.target)
 	}
 }
 
-// convertTmpfsOptions returns the keys uid, gid and mode, each after a comma, and warns of the other options.
-func (st *serviceStorage) convertTmpfsOptions(t tmpfsMount) (keys string) {
-	values := make(map[string]string)
-	var unused []string
+// convertTmpfsOptions returns keys of an item of scratch, each after a comma: the owner and the mode, and the keys for a folder in
+// memory. As under Docker, no program can run from the folder without the option exec.
+func (st *serviceStorage) convertTmpfsOptions(t tmpfsMount) (access, inMemory string) {
+	values := map[string]string{"in_memory": "true"}
 	for _, option := range t.options {
 		name, text, _ := strings.Cut(option, "=")
 		id, isID := parseCount(text)
 		mode, notMode := strconv.ParseUint(text, 8, 12)
+		size, isSize := parseBytes(text)
 		switch {
 		case (name == "uid" || name == "gid") && isID && id <= tree.MaxContainerID:
 			values[name] = strconv.Itoa(id)
 		case name == "mode" && notMode == nil:
 			values[name] = fmt.Sprintf("%03o", mode)
-		case name == "uid" || name == "gid" || name == "mode":
-			st.c.warnOfKey(t.from.Key, t.entry, fmt.Sprintf("the %s of the tmpfs is not used; write a uid or a gid up to %d, and a mode in octal digits", name, tree.MaxContainerID))
+		case name == "size" && isSize && !strings.HasSuffix(text, "%"):
+			values[name] = strconv.FormatInt(size, 10)
+		case option == "exec" || option == "noexec":
+			values["exec"] = strconv.FormatBool(option == "exec")
+		case option == "ro" || option == "rw":
+			values["read_only"] = strconv.FormatBool(option == "ro")
 		case !matchesRegexp(harmlessTmpfsOptions, option):
-			unused = append(unused, name)
+			st.c.refuseKey("tmpfs", t.entry, fmt.Sprintf("the option %s cannot be used; a tmpfs can have a uid and a gid up to %d, a mode in octal digits, "+
+				"a size such as 64m, exec and ro", textutil.Shorten(name, maxQuoted), tree.MaxContainerID))
 		}
 	}
-	if len(unused) > 0 {
-		st.c.warnOfKey(t.from.Key, t.entry, tmpfsIsScratch+", so these options have no effect: "+textutil.Shorten(strings.Join(unused, ", "), maxQuoted))
-	}
-	for _, name := range []string{"uid", "gid", "mode"} {
-		if values[name] != "" {
-			keys += ", " + name + ": " + values[name]
+	formatKeys := func(names ...string) (keys string) {
+		for _, name := range names {
+			if values[name] != "" && values[name] != "false" {
+				keys += ", " + name + ": " + values[name]
+			}
 		}
+		return keys
 	}
-	return keys
+	return formatKeys("uid", "gid", "mode"), formatKeys("in_memory", "size", "exec", "read_only")
 }
 
 // applyOwnScratch adds the items of scratch in x-selfware. Each replaces a converted item with the same path.

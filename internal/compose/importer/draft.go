@@ -20,7 +20,7 @@ type notes struct {
 	skipped []string
 	// warnings repeat the skipped settings without which a program will probably not work.
 	warnings []string
-	// keyOfSkipped has the key of the Compose file for each warning that is also in skipped.
+	// keyOfSkipped has the notes that are errors for apply, each with the key of the Compose file by which ignore accepts it.
 	keyOfSkipped map[string]string
 }
 
@@ -38,10 +38,20 @@ func (n *notes) noteSkipped(what any, why string) {
 func (n *notes) warnOfSkipped(key string, what any, why string) {
 	n.noteSkipped(what, why)
 	n.warnings = append(n.warnings, n.skipped[len(n.skipped)-1])
+	n.markAsError(n.skipped[len(n.skipped)-1], key)
+}
+
+// noteBadValue is noteSkipped for a setting whose value cannot be used.
+func (n *notes) noteBadValue(s *setting, why string) {
+	n.noteSkipped(s, why)
+	n.markAsError(n.skipped[len(n.skipped)-1], s.Key)
+}
+
+func (n *notes) markAsError(note, key string) {
 	if n.keyOfSkipped == nil {
 		n.keyOfSkipped = make(map[string]string)
 	}
-	n.keyOfSkipped[n.skipped[len(n.skipped)-1]] = key
+	n.keyOfSkipped[note] = key
 }
 
 // addWarning records a warning that has no comment of its own.
@@ -171,7 +181,7 @@ func parseSetting[T any](c *child, s *setting, read func(string) (T, bool)) (val
 	}
 	value, ok = read(s.Text)
 	if !ok || s.IsList || s.IsMap {
-		c.noteSkipped(s, badValue)
+		c.noteBadValue(s, badValue)
 		return value, false
 	}
 	return value, true
@@ -282,6 +292,7 @@ type hook struct {
 	argv                      []string
 	timeout                   time.Duration
 	ignoreFailure, privileged bool
+	usesEntrypoint            bool
 }
 
 func (h hook) String() string {
@@ -291,6 +302,9 @@ func (h hook) String() string {
 	}
 	if h.ignoreFailure {
 		text += ", ignore_failure: true"
+	}
+	if h.usesEntrypoint {
+		text += ", with_entrypoint: true"
 	}
 	if h.privileged {
 		text += ", privileged: true"

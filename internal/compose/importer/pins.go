@@ -47,7 +47,7 @@ func (d *draft) pinChildren(src *source) {
 	var hasPinnedProgram, hasPinnedContainer bool
 	var unsure []string
 	for _, c := range d.children {
-		if c.leftOutBecause != "" || c.valueOf("each_node") != "" {
+		if c.leftOutBecause != "" || c.valueOf("each_node")+c.valueOf("nodes") != "" {
 			continue
 		}
 		data, maybe := c.findDataInHostMounts()

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -16,6 +17,8 @@ type setting struct {
 	file      string // set only if the setting comes from another file than the source
 	taken     bool
 	isPrivate bool // messages must not show its value
+	// origin is the value in a Compose file, if the setting comes from one.
+	origin *compose.Value
 	// hasOutsideText is true if .env or the environment has supplied a part of its value.
 	hasOutsideText bool
 }
@@ -161,8 +164,9 @@ func (sec *section) takeDisabled(key string) bool {
 type skipReason struct{ keys, why string }
 
 const (
-	unknownKey = "this setting is not known"
-	badValue   = "this value has no equivalent"
+	unknownKey   = "this setting is not known"
+	unknownValue = "this value is not known"
+	badValue     = "this value has no equivalent"
 )
 
 // noteUntakenSettings notes each setting that no converter has taken as skipped.

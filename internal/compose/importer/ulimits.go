@@ -25,7 +25,7 @@ func (c *child) setUlimit(name, soft, hard string, from *setting, read func(stri
 	low, okLow := read(soft)
 	high, okHigh := read(hard)
 	if !okLow || !okHigh {
-		c.noteSkipped(from, badValue)
+		c.noteBadValue(from, badValue)
 		return
 	}
 	if most := c.highestUlimit(name); high > most {

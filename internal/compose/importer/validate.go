@@ -138,6 +138,7 @@ func (d *draft) dropInvalidEntries(c *child) bool {
 		}
 		if e == c.findKey("schedule") && e.value != manualSchedule {
 			c.noteSkipped(what, r.Msg+onlyByHand)
+			c.markAsError(c.skipped[len(c.skipped)-1], key)
 			e.value = manualSchedule
 			return true
 		}

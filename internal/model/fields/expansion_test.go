@@ -50,7 +50,7 @@ var literalTexts = []string{
 	"Files.Arch", "Files.Path", "Files.URL", "Files.SHA256", "Files.Digest", "Scratch",
 	"Volumes.Name", "Volumes.Path", "Volumes.Subfolder",
 	"Container.Image", "Container.Info.Version", "Container.Info.HealthCheck", "Container.Scratch", "Container.Hosts", "Container.Hostname",
-	"Container.SecretAccess.Owner", "Container.SecretAccess.Group",
+	"Container.SecretAccess.Owner", "Container.SecretAccess.Group", "Container.UnsetEnv",
 	"Container.Folders.Arch", "Container.Folders.Path", "Container.Folders.URL", "Container.Folders.SHA256", "Container.Folders.Digest",
 	"Container.Mounts.Path", "Container.Mounts.File", "Container.Mounts.Host",
 	"Container.Mounts.Files.Arch", "Container.Mounts.Files.Path", "Container.Mounts.Files.URL",

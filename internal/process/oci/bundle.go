@@ -184,7 +184,7 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 		if err := errors.Join(os.WriteFile(path, []byte(file[1]), 0o600), os.Chown(path, layout.FirstID, layout.FirstID), os.Chmod(path, 0o644)); err != nil {
 			return nil, err
 		}
-		mounts = append(mounts, Mount{Source: path, Path: "/etc/" + file[0]})
+		mounts = append(mounts, Mount{Source: path, Path: "/etc/" + file[0], ReadOnly: s.Container.ReadOnly})
 	}
 	scratch, err := b.createScratchFolders(s)
 	if err != nil {
@@ -222,11 +222,12 @@ func (b *Bundle) WriteHosts(text string) error {
 	return errors.Join(err, file.Truncate(int64(len(text))), file.Close())
 }
 
-// Unmount removes the container's root and subfolders from the mounts of the machine. A running container keeps its own
-// copies of these mounts, which end with the container.
+// Unmount removes the container's root, subfolders and tmpfs folders from the mounts of the machine. A running container keeps
+// its own copies of these mounts, which end with the container.
 func (b *Bundle) Unmount() {
 	_ = unix.Unmount(b.layerPath(rootFolder), unix.MNT_DETACH)
 	b.detachSubfolders()
+	b.detachTmpfs()
 }
 
 // Remove deletes all that is left of the run. Its processes must have ended.

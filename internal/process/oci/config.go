@@ -95,7 +95,7 @@ func (p *Process) toSpec() *specs.Process {
 func newConfig(s *Start, root, cgroup string, mounts []Mount) (*specs.Spec, error) {
 	ids := []specs.LinuxIDMapping{{HostID: layout.FirstID, Size: layout.IDCount}}
 	config := &specs.Spec{
-		Version: "1.0.2", Root: &specs.Root{Path: root}, Hostname: s.Container.Hostname, Process: s.Process.toSpec(),
+		Version: "1.0.2", Root: &specs.Root{Path: root, Readonly: s.Container.ReadOnly}, Hostname: s.Container.Hostname, Process: s.Process.toSpec(),
 		Mounts: systemMounts(s.Container.HostNetwork),
 		Linux: &specs.Linux{
 			// Newer versions of runc warn about mappings beside the path of a user namespace, but runc 1.1.5 requires them.

@@ -14,6 +14,10 @@ type Container struct {
 	Scratch []string `json:",omitempty"`
 	// EmptyScratch has the paths in Scratch that hide what the image has there.
 	EmptyScratch map[string]EmptyFolder `json:",omitempty"`
+	// ReadOnly keeps the container from changing its image, outside Scratch and the image's volumes.
+	ReadOnly bool `json:",omitempty"`
+	// UnsetEnv names variables of the image that the processes do not get.
+	UnsetEnv []string `json:",omitempty"`
 	// ScratchContent has the shipped folders that are copied into some of the Scratch folders. With a shipped file, the
 	// path in Scratch is a copy of that file.
 	ScratchContent []Mount `json:",omitempty"`
@@ -50,7 +54,10 @@ type FileAccess struct {
 
 // EmptyFolder is tree.EmptyFolder.
 type EmptyFolder struct {
-	UID, GID, Mode *int `json:",omitempty"`
+	UID, GID, Mode *int  `json:",omitempty"`
+	InMemory       bool  `json:",omitempty"`
+	Size           int64 `json:",omitempty"`
+	Exec, ReadOnly bool  `json:",omitempty"`
 }
 
 // Mount is a folder or a file of the machine that appears inside a container.
@@ -62,6 +69,8 @@ type Mount struct {
 	Subfolder string `json:",omitempty"`
 	// IsVolume is true if Source is the folder of a volume.
 	IsVolume bool `json:",omitempty"`
+	// NoCopy is as in tree.Volume.
+	NoCopy bool `json:",omitempty"`
 	// OfMachine is true unless Source is in the node's store.
 	OfMachine bool `json:",omitempty"`
 

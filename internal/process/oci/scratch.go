@@ -18,7 +18,7 @@ import (
 
 // createScratchFolders prepares the container's scratch folders and scratch files, and returns the mounts that they need.
 func (b *Bundle) createScratchFolders(s *Start) (mounts []Mount, _ error) {
-	for i, path := range s.Container.Scratch {
+	for i, path := range s.listWritablePaths() {
 		content, mode := "", fs.ModeSticky|0o777
 		if at := slices.IndexFunc(s.Container.ScratchContent, func(m Mount) bool { return m.Path == path }); at >= 0 {
 			// The sticky bit would keep a program that changes its user from replacing the files.
@@ -33,12 +33,21 @@ func (b *Bundle) createScratchFolders(s *Start) (mounts []Mount, _ error) {
 			continue
 		}
 		root, folder := b.layerPath(rootFolder), path
-		if !s.showsFolderOfImage(path) {
+		if wanted := s.Container.EmptyScratch[path]; wanted.InMemory {
+			own.Source, own.ReadOnly = b.memoryPath(tmpfsPrefix+strconv.Itoa(i)), wanted.ReadOnly
+		}
+		var err error
+		switch {
+		case !s.showsFolderOfImage(path):
 			root, folder = own.Source, "/"
-			if err := s.makeScratchFolder(own, mode); err != nil {
-				return nil, fmt.Errorf("cannot create the scratch folder %s: %w", path, err)
-			}
+			err = s.makeScratchFolder(own, mode)
 			mounts = append(mounts, own)
+		case s.Container.ReadOnly: // the folder stays writable if it is a mount of its own
+			own.Source, err = resolveInRoot(root, path)
+			mounts = append(mounts, own)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("cannot create the scratch folder %s: %w", path, err)
 		}
 		if content == "" {
 			continue
@@ -50,11 +59,47 @@ func (b *Bundle) createScratchFolders(s *Start) (mounts []Mount, _ error) {
 	return mounts, nil
 }
 
+// listWritablePaths returns the scratch paths. A read-only container also gets the volumes of its image at which it has no mount,
+// because Docker gives it anonymous volumes there.
+func (s *Start) listWritablePaths() []string {
+	c := s.Container
+	if !c.ReadOnly {
+		return c.Scratch
+	}
+	writable := slices.Clone(c.Scratch)
+	for _, path := range s.Image.Volumes {
+		covers := func(outer string) bool { return strings.HasPrefix(path+"/", outer+"/") }
+		isMounted := slices.ContainsFunc(c.Mounts, func(m Mount) bool { return covers(m.Path) })
+		if !isMounted && !slices.ContainsFunc(writable, covers) && !slices.ContainsFunc([]string{"/proc", "/sys", "/dev", SecretsPath}, covers) {
+			writable = append(writable, path)
+		}
+	}
+	return writable
+}
+
+// resolveInRoot returns the path on the machine of a folder in the container. No link of the image can lead it out of root.
+func resolveInRoot(root, folder string) (string, error) {
+	dir, err := openInRoot(root, folder, unix.O_PATH|unix.O_DIRECTORY)
+	if err != nil {
+		return "", err
+	}
+	defer dir.Close()
+	return os.Readlink(pathOfOpenFile(dir))
+}
+
 // makeScratchFolder creates the source of m. It belongs to root and has defaultMode, unless it is in EmptyScratch.
 func (s *Start) makeScratchFolder(m Mount, defaultMode fs.FileMode) error {
 	wanted, isEmpty := s.Container.EmptyScratch[m.Path]
+	if wanted.InMemory { // an attempt that found the disk full may have left the mount point
+		_ = unix.Rmdir(m.Source)
+	}
 	if err := makeContainerFolder(m.Source, defaultMode); err != nil || !isEmpty {
 		return err
+	}
+	if wanted.InMemory {
+		if err := mountTmpfs(m.Source, wanted); err != nil {
+			return err
+		}
 	}
 	model := m.Source
 	if ofImage := s.openFolderOutsideMounts(m.Path); ofImage != nil {

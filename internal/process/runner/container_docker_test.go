@@ -185,3 +185,55 @@ func TestEmptyScratchFoldersHideTheImageAndHaveTheirOwnerAndMode(t *testing.T) {
 	}
 	g.expectNothingLeft(s)
 }
+
+func TestScratchFolderInMemoryHasItsOptions(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{Files: []imagetest.File{{Path: "/keys/built"}}})
+	spec := s.spec(`echo $(stat -f -c %T /keys) $(stat -c %u:%a /keys) $(ls /keys)
+		head -c 2000000 /dev/zero >/keys/big 2>/dev/null || echo full; rm /keys/big
+		for d in keys bin2; do printf '#!/bin/sh\necho runs' >/$d/x; chmod +x /$d/x; /$d/x 2>/dev/null || echo refused; done
+		touch /hidden/x 2>/dev/null || echo read-only`)
+	spec.Container.Scratch = []string{"/keys", "/bin2", "/hidden"}
+	spec.Container.EmptyScratch = map[string]oci.EmptyFolder{
+		"/keys": {InMemory: true, Size: 1 << 20, UID: new(5), Mode: new(0o700)}, "/bin2": {InMemory: true, Exec: true}, "/hidden": {InMemory: true, ReadOnly: true},
+	}
+	g := newRig(t, Config{Store: s})
+	if got, want := g.run(spec), "tmpfs 5:700\nfull\nrefused\nruns\nread-only\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	g.expectNothingLeft(s)
+}
+
+func TestReadOnlyContainerWritesOnlyToScratchAndVolumesOfItsImage(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{
+		Files:  []imagetest.File{{Path: "/app/built"}, {Path: "/cache/built"}, {Path: "/data/built"}},
+		Config: layout.Config{Volumes: []string{"/data", "/missing"}, Env: []string{"GONE=1", "KEPT=2"}},
+	})
+	spec := s.spec("echo $(for f in /x /app/x /etc/hosts /cache/x /new/x /data/x /missing/x; do touch $f 2>/dev/null && echo $f; done) $(ls /cache) ${GONE-unset} $KEPT")
+	spec.Container.ReadOnly, spec.Container.Scratch, spec.Container.UnsetEnv = true, []string{"/cache", "/new"}, []string{"GONE"}
+	g := newRig(t, Config{Store: s})
+	if got, want := g.run(spec), "/cache/x /new/x /data/x /missing/x built x unset 2\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	g.expectNothingLeft(s)
+}
+
+func TestHookCanUseTheEntrypoint(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{Config: layout.Config{Entrypoint: []string{"sh", "-c"}}})
+	spec := s.spec("")
+	spec.Argv = []string{"cat /data/steps"}
+	s.addVolume(t, &spec, "/data")
+	spec.Hooks = &Hooks{BeforeStart: []Hook{{Argv: []string{"echo migrated >/data/steps"}, UsesEntrypoint: true}, {Argv: []string{"test", "-s", "/data/steps"}}}}
+	if got := newRig(t, Config{Store: s}).run(spec); got != "migrated\n" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestVolumeWithNoCopyStartsEmpty(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{Files: []imagetest.File{{Path: "/data/built"}}})
+	spec := s.spec("echo files: $(ls /data)")
+	s.addVolume(t, &spec, "/data")
+	spec.Container.Mounts[0].NoCopy = true
+	if got := newRig(t, Config{Store: s}).run(spec); got != "files:\n" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -153,7 +153,11 @@ func (l *launch) setContainerCommand(s *Spec) (err error) {
 // buildContainerEnv sets the environment of l. A container gets no variable of the node.
 func (l *launch) buildContainerEnv(s *Spec) error {
 	image := l.container.image
-	lists := [][]string{{"PATH=" + defaultPath, "HOME=" + l.container.user.Home, "HOSTNAME=" + s.Container.Hostname}, image.Env}
+	ofImage := slices.DeleteFunc(slices.Clone(image.Env), func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return slices.Contains(s.Container.UnsetEnv, name)
+	})
+	lists := [][]string{{"PATH=" + defaultPath, "HOME=" + l.container.user.Home, "HOSTNAME=" + s.Container.Hostname}, ofImage}
 	for _, name := range append([]string{s.EnvFile}, s.MoreEnvFiles...) {
 		if name == "" {
 			continue
@@ -205,7 +209,7 @@ func (r *Runner) prepareVolumesForContainer(s *Spec, volumes []claim.Volume, l *
 		isMountOfVolume := func(m oci.Mount) bool {
 			return m.Source == v.Path && m.Subfolder == v.Subfolder && m.ReadOnly == v.ReadOnly
 		}
-		if i := slices.IndexFunc(s.Container.Mounts, isMountOfVolume); i >= 0 {
+		if i := slices.IndexFunc(s.Container.Mounts, isMountOfVolume); i >= 0 && !s.Container.Mounts[i].NoCopy {
 			content = l.container.image.OpenFolder(s.Container.Mounts[i].Path)
 		}
 		err := r.cfg.Store.PrepareForContainer(v, content, int(l.cred.Uid), int(l.cred.Gid))

@@ -26,6 +26,8 @@ type Hook struct {
 	Timeout       time.Duration // after this long the command is killed, and has failed; 0 = DefaultHookTimeout
 	IgnoreFailure bool
 	Privileged    bool // run as the user of the node, without Sandbox
+	// UsesEntrypoint gives Argv to the entry point of the child's container.
+	UsesEntrypoint bool `json:",omitempty"`
 }
 
 // Hooks lists the commands that run around the program of a child. The commands of a list run in order,

@@ -62,6 +62,9 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 	}
 	isRunning := p.pid != 0 && !p.hasEnded() && h.ExitEnv == nil
 	s.Container = s.Container.ForCommand(p.key, isRunning)
+	if own := h.Spec.Container; own != nil && hook.UsesEntrypoint {
+		s.Container.Entrypoint, s.Container.SetsEntrypoint = own.Entrypoint, own.SetsEntrypoint
+	}
 	if !isRunning {
 		return &s
 	}

@@ -19,7 +19,7 @@ import (
 // configuration, which lists the digests of the layers. An image in a registry is identified by its manifest.
 
 // identityFormat must be raised whenever Read gives an image another digest than before, or a cache must keep more of its result.
-const identityFormat = 2
+const identityFormat = 3
 
 // A write changes the times of a file only if the file system's clock has advanced since the previous write. These are
 // generous limits for one step of that clock, on file systems with and without fractions of a second.
@@ -147,6 +147,6 @@ func (r *Reader) describeConfig(ctx context.Context, text, dir, arch string) str
 	if err != nil {
 		return ""
 	}
-	settings, _ := json.Marshal(convertConfig(c.config.Config)) // it has only strings
-	return fmt.Sprintln("config", c.config.RootFS.DiffIDs, string(settings), fmt.Sprintf("%#v", convertHealthCheck(c.config.Config)))
+	settings, _ := json.Marshal(convertConfig(c.config.Config.Config)) // it has only strings
+	return fmt.Sprintln("config", c.config.RootFS.DiffIDs, string(settings), fmt.Sprintf("%#v", c.config.healthCheck()))
 }

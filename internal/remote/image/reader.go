@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
@@ -34,7 +35,21 @@ type Image struct {
 }
 
 // HealthCheck is the HEALTHCHECK of an image.
-type HealthCheck = v1.HealthConfig
+type HealthCheck struct {
+	Test []string `json:",omitempty"`
+	// A number that is 0 stands for the default.
+	Interval, Timeout, StartPeriod, StartInterval time.Duration `json:",omitempty"`
+	Retries                                       int           `json:",omitempty"`
+}
+
+// configFile is the configuration of an image. The library's type for the health check lacks StartInterval.
+type configFile struct {
+	v1.ConfigFile
+	Config struct {
+		v1.Config
+		Healthcheck HealthCheck
+	} `json:"config"`
+}
 
 // Reader reads images. It resolves each name once, and reads each layer once, even if several images have it.
 // ReadBlock may be called concurrently, but not during another method.
@@ -68,7 +83,7 @@ type variant struct {
 
 // contents are the parts of an image.
 type contents struct {
-	config       v1.ConfigFile
+	config       configFile
 	configDigest v1.Hash // zero if it is not known
 	blobs        []blob  // the layers
 	// explain turns an error from reading a blob into a message for the user.
@@ -159,7 +174,7 @@ func (r *Reader) readVariant(ctx context.Context, v *variant, name string) (*Ima
 	if len(diffIDs) != len(c.blobs) {
 		return nil, fmt.Errorf("the image has %d layers, but its configuration lists %d; build it again", len(c.blobs), len(diffIDs))
 	}
-	config := convertConfig(c.config.Config)
+	config := convertConfig(c.config.Config.Config)
 	if encoded, _ := json.Marshal(config); len(encoded) > folder.MaxImageConfigBytes {
 		return nil, errSettingsTooLarge
 	}
@@ -183,7 +198,7 @@ func (r *Reader) readVariant(ctx context.Context, v *variant, name string) (*Ima
 	}
 	read, err := r.assembleImage(layers, config)
 	if err == nil {
-		read.HealthCheck = convertHealthCheck(c.config.Config)
+		read.HealthCheck = c.config.healthCheck()
 	}
 	return read, err
 }
@@ -258,16 +273,12 @@ func resetLargeOwners(entries []folder.Entry) (warnings []string) {
 		layout.IDCount-1, textutil.Count(count, "file", "files"), example)}
 }
 
-// convertHealthCheck returns the HEALTHCHECK of an image, with the image's SHELL if the check needs one.
-func convertHealthCheck(c v1.Config) HealthCheck {
-	if c.Healthcheck == nil || len(c.Healthcheck.Test) < 2 {
+// healthCheck returns the HEALTHCHECK of the image. As under Docker, the image's SHELL has no effect on it.
+func (c *configFile) healthCheck() HealthCheck {
+	if len(c.Config.Healthcheck.Test) < 2 {
 		return HealthCheck{}
 	}
-	check := *c.Healthcheck
-	if check.Test[0] == "CMD-SHELL" && len(c.Shell) > 0 {
-		check.Test = slices.Concat([]string{"CMD"}, c.Shell, check.Test[1:])
-	}
-	return check
+	return c.Config.Healthcheck
 }
 
 func convertConfig(c v1.Config) layout.Config {

@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
+	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/compose/importer"
 	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/need"
@@ -70,7 +70,7 @@ func newProjectWorld(t *testing.T) *projectWorld {
 func imageWithCheck(t *testing.T, version, command string) imagetest.Image {
 	o := imagetest.Options{Files: []imagetest.File{{Path: "/app", Data: "#!/bin/sh\n# " + version}}, Config: layout.Config{Cmd: []string{"/app"}}}
 	if command != "" {
-		o.HealthCheck = &image.HealthCheck{Test: []string{"CMD-SHELL", command}, Interval: 7 * time.Second, StartPeriod: 20 * time.Minute}
+		o.HealthCheck = &v1.HealthConfig{Test: []string{"CMD-SHELL", command}, Interval: 7 * time.Second, StartPeriod: 20 * time.Minute}
 	}
 	return imagetest.Image{}.With(t, o)
 }

@@ -185,6 +185,7 @@ var bugs = []bug{
 	{name: "repository-without-parent", promise: "P28", what: "a repository is created below an empty mount point", pkg: "internal/storage/restic", test: "TestRepositoryIsCreatedOnlyIfItsParentExists"},
 	{name: "unreadable-snapshot-unreported", promise: "P28", what: "a list that lacks an unreadable snapshot counts as complete", pkg: "internal/storage/restic", test: "TestUnreadableSnapshotHidesOnlyItself"},
 	{name: "revert-is-not-asked", promise: "P41", what: "a rollback takes a volume away without a confirmation", pkg: "internal/server/api", test: "TestUnconfirmedRequestsLoseNothing", says: "P41: "},
+	{name: "refused-key-is-dropped", promise: "P43", what: "a key of Compose that cannot be honoured is dropped", pkg: "internal/compose/importer", test: "TestNoComposeKeyIsDroppedSilently", says: "P43: "},
 	{name: "request-key-ignored", promise: "P7", what: "the idempotency key is ignored", pkg: "internal/server/api", test: "TestOneKeyIsDoneOnce"},
 	{name: "signal-before-shut", promise: "P18", what: "a program gets its stop signal while connections are on their way", pkg: "internal/relay", test: "TestPlannedMovesLoseNothing", scene: "TestPortsUnderOneFault/relay-kill"},
 	{name: "hold-ends-cleanly", promise: "P18", what: "a connection whose wait expires is closed instead of reset", pkg: "internal/relay", test: "TestHoldEndsWithReset", scene: "TestPortsUnderOneFault/one-way-in"},

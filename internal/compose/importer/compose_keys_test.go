@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 )
 
@@ -41,7 +42,7 @@ func readComposeKeys(t *testing.T) (keys []composeKey) {
 
 func writeKeyProject(t *testing.T) (file string) {
 	return filepath.Join(writeProject(t, map[string]string{
-		".env": "PW=hunter2", "app.env": "A='a'", "conf/.env": "A=b", "conf/site.conf": "x",
+		".env": "PW=hunter2", "app.env": "A='a'", "conf/.env": "A=b", "slot.env": "A={{.Task.Slot}}", "conf/site.conf": "x",
 		"base.yaml":  "services: {b: {image: b, working_dir: /base}}",
 		"more.yaml":  "services: {c: {image: 'c${A:-}'}}",
 		"own.yaml":   "services: {c: {image: c}}\nx-selfware: {max_restarts: 9}",
@@ -83,14 +84,14 @@ func TestNoComposeKeyIsDroppedSilently(t *testing.T) {
 		case "converted":
 			without, _ := convertKeys(file, k.scope, strings.Replace(k.frame, "@", "", 1))
 			isAsListed = deployed != "" && deployed != without
-		case "named":
+		case "refused", "warned":
 			outermost, _, _ := strings.Cut(k.pathOf(k.name), ".")
-			isAsListed = matchesRegexp(`(^|: |\[)`+outermost+`\b`, messages)
+			isAsListed = matchesRegexp(`(^|:\s+|\[|\n\s*)`+outermost+`\b`, messages) && (deployed == "") == (k.outcome == "refused")
 		case "quiet":
 			isAsListed = messages == ""
 		}
 		if !isAsListed || strings.Contains(messages, unknownKey+";") {
-			t.Errorf("%s must be %s, got %q", keys, k.outcome, messages)
+			t.Errorf("P43: %s must be %s, got %q", keys, k.outcome, messages)
 		}
 	}
 }
@@ -103,8 +104,11 @@ func TestEveryKeyOfTheSchemaIsListed(t *testing.T) {
 			for name := range strings.FieldsSeq(names) {
 				path := composeKey{parent: parent}.pathOf(name)
 				isListed := slices.ContainsFunc(keys, func(k composeKey) bool {
-					return k.scope == scope && strings.HasPrefix(k.pathOf(k.name)+".", path+".")
+					return (k.scope == scope || strings.HasPrefix(k.parent, "triggers")) && strings.HasPrefix(k.pathOf(k.name)+".", path+".")
 				})
+				if rule, _ := findKeyRule(schema.rules, path, &compose.Value{Text: "7"}); rule.why == unknownKey {
+					t.Errorf("add the %s key %s to the table in compose_keys.go", scope, path)
+				}
 				if !isListed && parent != "pre_start" { // one rule names all other keys of a step
 					t.Errorf("add the %s key %s to testdata/compose_keys.txt", scope, path)
 				}
@@ -113,7 +117,7 @@ func TestEveryKeyOfTheSchemaIsListed(t *testing.T) {
 	}
 }
 
-func TestUnknownKeysAreNamedAtAnyDepth(t *testing.T) {
+func TestUnknownKeysAreRefusedAtAnyDepth(t *testing.T) {
 	file := writeKeyProject(t)
 	for _, k := range slices.CompactFunc(readComposeKeys(t), func(a, b composeKey) bool { return a.frame == b.frame }) {
 		keys, path := strings.Replace(k.frame, "@", "nonsense: $PW", 1), k.pathOf("nonsense")
@@ -122,12 +126,15 @@ func TestUnknownKeysAreNamedAtAnyDepth(t *testing.T) {
 			t.Errorf("import must name %s, got %q and %v", path, result.Warnings, err)
 		}
 		without, _ := convertKeys(file, k.scope, strings.Replace(k.frame, "@", "", 1))
-		if without == "" { // the key above it is an error
+		if without == "" || k.parent == "provider" || k.parent == "credential_spec" { // the key above it is an error
 			continue
 		}
 		deployed, messages := convertKeys(file, k.scope, keys)
-		if deployed != without || strings.Count(messages, path+" (line") != 1 || strings.Contains(messages, "hunter2") {
-			t.Errorf("%s must change nothing, and be named once without its value, got %q", keys, messages)
+		if deployed != "" || strings.Count(messages, path+" (line") != 1 || strings.Contains(messages, "hunter2") {
+			t.Errorf("%s must be refused, and be named once without its value, got %q", keys, messages)
+		}
+		if strings.HasPrefix(path, "triggers") { // ignore would have to stand in the job
+			continue
 		}
 		deployed, messages = convertKeys(file, k.scope, keys+", x-selfware: {ignore: ["+path+"]}")
 		if deployed != without || strings.Contains(messages, path) {
@@ -136,10 +143,24 @@ func TestUnknownKeysAreNamedAtAnyDepth(t *testing.T) {
 	}
 }
 
-func TestWarningsOfKeysGiveTheReason(t *testing.T) {
+func TestNotesOfKeysGiveTheReason(t *testing.T) {
 	file := writeKeyProject(t)
 	for _, c := range []struct{ scope, keys, path, want string }{
-		{"project", "jobs: {mail: {image: a, triggers: {schedule: ['@daily']}}}", "jobs", "never run"},
+		{"project", "volumes: {d: {name: 'j-{{.Task.Slot}}'}}", "volumes.d.name", "only Swarm fills in {{.Task.Slot}}"},
+		{"project", "volumes: {d: {external: ture}}", "volumes.external", "write true or false"},
+		{"project", "secrets: {s: {driver: vault}}", "secrets.driver", "ignore: [secrets.driver]"},
+		{"service", `environment: ['ID={{ index .Node.Labels "$PW" }}']`, "environment", "only Swarm fills in {{.Node.Labels}}"},
+		{"service", "command: [run, '{{.Service.Name}}']", "command", "only Swarm"},
+		{"service", "env_file: slot.env", "env_file", "(slot.env, line 1)"},
+		{"service", "restart: ALWAYS", "restart", "write one of always, "},
+		{"service", "pull_policy: allways", "pull_policy", "write one of always, "},
+		{"service", "read_only: ture", "read_only", "write true or false"},
+		{"service", "mem_limit: lots", "mem_limit", "no equivalent"},
+		{"service", "umask: '0099'", "umask", "no equivalent"},
+		{"service", "volumes: ['d:/d:readonly']", "volumes", "check its spelling"},
+		{"service", "security_opt: [no-new-privileges, 'seccomp=strict.json']", "security_opt", "ignore: [security_opt]"},
+		{"service", "deploy: {placement: {constraints: [node.hostname != n1]}}", "deploy.placement.constraints", "one node.hostname"},
+		{"service", "triggers: {manual: true}", "triggers", "only a job"},
 		{"project", "services: {}, worker: {image: a}", "worker", "its indentation"},
 		{"project", "include: [typos.yaml], services: {d: {profiles: [x]}}", "volume", "(typos.yaml, line 2)"},
 		{"project", "include: [own.yaml]", "x-selfware", "move it to the main file"},
@@ -153,11 +174,55 @@ func TestWarningsOfKeysGiveTheReason(t *testing.T) {
 		{"service", "pre_start: [{command: x, per_replica: false}]", "pre_start.per_replica", "each replica"},
 	} {
 		deployed, messages := convertKeys(file, c.scope, c.keys)
-		if deployed == "" || !strings.Contains(messages, c.want) || matchesRegexp(`hunter2|\n`, messages) {
-			t.Errorf("want one warning with %q for %s, got %q", c.want, c.keys, messages)
+		isWarning := slices.Contains([]string{"x-selfware", "configs.uid", "depends_on.restart", "pre_start.per_replica"}, c.path)
+		_, note, _ := strings.Cut(messages, "compose.yaml:\n")
+		if (deployed != "") != isWarning || !strings.Contains(messages, c.want) || matchesRegexp(`hunter2|\n`, cmp.Or(note, messages)) {
+			t.Errorf("want one note with %q for %s, got %q", c.want, c.keys, messages)
 		}
 		if _, messages := convertKeys(file, c.scope, c.keys+", x-selfware: {ignore: ["+c.path+"]}"); messages != "" {
 			t.Errorf("ignore must silence %s, got %q", c.path, messages)
 		}
+	}
+}
+
+func TestTemplatesOfOtherToolsAreNoPlaceholders(t *testing.T) {
+	const keys = "command: ['{{.Name}}', '{{ .Values.Service.Port }}', '{{a}} .Task.Slot'], x-unused: '{{.Task.Slot}}'"
+	if deployed, messages := convertKeys(writeKeyProject(t), "service", keys); deployed == "" || messages != "" {
+		t.Errorf("got %q", messages)
+	}
+}
+
+const keysPageIntro = `# Keys of Compose
+
+<!-- Made from internal/compose/importer/compose_keys.go by: UPDATE=1 go test ./internal/compose/importer -run Reference -->
+
+**A key that isolates something, selects data or runs something is honoured. If it cannot be, it is an error.** An
+unknown key, a misspelled value and a placeholder of Swarm are errors too. [Errors](compose.md#errors) says how to
+accept one. A warning is only for a key whose loss changes no result.
+
+A row also covers the keys inside its keys, unless they have a row of their own. Of several rows for one key, the first
+that fits the value applies.
+`
+
+// UPDATE=1 writes the page.
+func TestReferenceOfKeysIsCurrent(t *testing.T) {
+	const page = "../../../docs/reference/compose-keys.md"
+	text := keysPageIntro
+	for i, rules := range [][]keyRule{serviceKeyRules, projectKeyRules} {
+		text += "\n## " + []string{"Keys of a service or a job", "Keys at the top of a file"}[i] + "\n\n| Keys | With the value | Result | Note |\n|---|---|---|---|\n"
+		for _, r := range rules {
+			result := map[outcome]string{honoured: "honoured", refused: "**error**", warned: "warning", unneeded: "not needed"}[r.outcome]
+			note := r.why
+			if note == asAnyway {
+				note = ""
+			}
+			text += fmt.Sprintf("| `%s` | %s | %s | %s |\n", strings.ReplaceAll(r.paths, " ", "`, `"), r.when.text, result, note)
+		}
+	}
+	if os.Getenv("UPDATE") != "" {
+		must(t, os.WriteFile(page, []byte(text), 0o644))
+	}
+	if got, _ := os.ReadFile(page); string(got) != text {
+		t.Error("docs/reference/compose-keys.md is not current; run this test with UPDATE=1")
 	}
 }
