@@ -19,6 +19,9 @@ func isRolling(r *apitype.Rollout) bool {
 	return r != nil && (r.Status == "updating" || r.Status == "reverting")
 }
 
+// isRolledBack reports whether the rollback of a failed update has finished.
+func isRolledBack(r *apitype.Rollout) bool { return r != nil && r.Status == "reverted" }
+
 // isHalted reports whether an update waits for an operator.
 func isHalted(r *apitype.Rollout) bool { return r != nil && r.Status == "halted" }
 

@@ -52,7 +52,7 @@ func (t *settlingTree) updateStatus(now apitype.TreeStatus) {
 	t.printProgress(now)
 	workers := make(map[string]apitype.ChildStatus)
 	t.updateNamedPools(now)
-	up, renewed := now.Status != "" && !isRolling(now.Rollout), false
+	up, renewed := now.Status != "" && !isRolling(now.Rollout) && !isRolledBack(now.Rollout), false
 	for _, ch := range now.Children {
 		if ch.Supervisor || ch.Named || ch.StandIn || ch.Job != nil || waitsBehindCanary(now, ch) {
 			continue
@@ -224,7 +224,7 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 // failures itself.
 func (t *settlingTree) permanentFailure(timedOut bool) error {
 	r := t.tree.Rollout
-	isReverted := r != nil && r.Status == "reverted"
+	isReverted := isRolledBack(r)
 	if isReverted && t.revertedAt.IsZero() {
 		t.revertedAt = time.Now()
 	}

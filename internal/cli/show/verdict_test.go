@@ -131,3 +131,12 @@ func TestDeployThatStartsNothingHasNoEstimate(t *testing.T) {
 		}
 	})
 }
+
+func TestRollbackIsReportedWhileACustomerWaitsForItsNode(t *testing.T) {
+	shop := treeWithCustomers(3)
+	shop.Rollout = &apitype.Rollout{Status: "reverted", Why: "shop/p/c2 was not up within 20s"}
+	shop.Children[len(shop.Children)-1].Status = "pending"
+	synctest.Test(t, func(t *testing.T) {
+		wantMatches(t, settleAndTell(t, time.Minute, func(w *Wait) { w.Stable = 0 }, func() apitype.TreeStatus { return shop }), "was rolled back")
+	})
+}
