@@ -269,8 +269,13 @@ func (s *scene) hasLeftWorkerBehind() bool {
 	return slices.ContainsFunc(s.report.Events, func(e Event) bool { return strings.HasPrefix(e.Text, "the update goes on without") })
 }
 
-// resumeIfHalted resumes a halted update, and starts a tree that was allowed to give up.
+// resumeIfHalted resumes a halted update, ends the mix that a rollback has left, and starts a tree that was allowed to give up.
 func (s *scene) resumeIfHalted() {
+	isMixed := false
+	s.machine.View(func(v fsm.View) { isMixed = len(v.Tree("shop").KeptWorkers()) > 0 })
+	if _, isActive := s.activeRollout(); isMixed && !isActive {
+		s.update("", false)
+	}
 	if r, _ := s.activeRollout(); r.Phase == tree.RolloutHalted {
 		s.submit("resume the update", verbCommand(fsm.Verb{Verb: "rollout-resume", Path: "shop"}), s.liftLimitsOfGoodChanges)
 	}
