@@ -12,6 +12,7 @@ import (
 type checker struct {
 	*reader
 	tree          string
+	networks      map[string]tree.Network
 	paths         map[string]*draft // all children, by path
 	total         int               // number of children checked so far, including instances
 	expandedBytes int               // text of the programs checked so far, with $(NAME) expanded
@@ -29,7 +30,7 @@ func checkTree(r *reader, root *node, t *treeDraft) {
 	if p, given := root.get("children"); given && p.value.typ == listValue && len(p.value.items) == 0 {
 		r.addError(p.value, "add {id: api, run: ./api}", "a tree needs at least one child")
 	}
-	c := checker{reader: r, tree: t.spec.Name, paths: make(map[string]*draft), volumeUsers: make(map[string]volumeUser)}
+	c := checker{reader: r, tree: t.spec.Name, networks: t.spec.Networks, paths: make(map[string]*draft), volumeUsers: make(map[string]volumeUser)}
 	if c.tree == "" {
 		return
 	}
@@ -121,6 +122,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		c.checkVolumes(d)
 		c.checkBackup(d)
 		c.checkMirror(d)
+		c.checkNetworks(d)
 		c.resolveProgramKeys(d)
 		c.resolveApartFrom(parent, d, children)
 		c.resolveHosts(parent, d, children)

@@ -29,6 +29,7 @@ var treeTable = table[treeDraft]{name: "the tree", doc: "A supervision tree: the
 		afterEntry(),
 		unhealthyWhenDrainedEntry(),
 		volumeNamesEntry(),
+		treeNetworksEntry(),
 		bind(entry[treeDraft]{name: "children", required: true, field: "Spec.Children",
 			doc:      "Children of the root supervisor. With `one_for_all` or `rest_for_one`, they start in this order and stop in reverse.",
 			examples: []any{[]any{map[string]any{"id": "api", "run": "./api --port 8080"}}}},

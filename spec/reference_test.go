@@ -71,6 +71,7 @@ func TestReference(t *testing.T) {
 	inner(p, filesTable)
 	inner(p, imageTable)
 	inner(p, imageInfoTable)
+	inner(p, networkTable)
 	inner(p, secretFileTable)
 	variables := envValueTable
 	variables.name = "env"

@@ -40,6 +40,7 @@ func TestEveryField(t *testing.T) {
 	byKeys["Volume.Generation"], byKeys["Volume.Opened"], byKeys["Volume.Mark"] = true, true, true // only in orders
 	collect(byKeys, imageTable)
 	collect(byKeys, imageInfoTable)
+	collect(byKeys, networkTable)
 	collect(byKeys, emptyScratchTable)
 	collect(byKeys, secretFileTable)
 	byKeys["Container.SecretAccess"] = true // in secrets

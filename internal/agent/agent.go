@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/internal/decide/stoporder"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
@@ -62,8 +63,9 @@ type Agent struct {
 	portsAwaited bool
 	// exitAwaited is true if some order waits because of mustWaitForPredecessor.
 	exitAwaited bool
-	// services are the addresses that updateHosts has given to the containers.
+	// services and networks are what updateHosts has last given to the containers.
 	services netns.Services
+	networks netmap.Networks
 	// waitingStarts are the keys of the starts that the previous agent has left waiting. It is nil once all orders
 	// have arrived.
 	waitingStarts []string

@@ -73,11 +73,13 @@ func findShippedSource(f *claim.Folders, m tree.Mount) string {
 }
 
 // hostsOf returns the host name and the /etc/hosts of the container of an order.
-func hostsOf(path string, o *order, services netns.Services) (hostname, hosts string) {
+func hostsOf(path string, o *order, services netns.Services, networks netmap.Networks) (hostname, hosts string) {
 	hostname = cmp.Or(o.program.Container.Hostname, defaultHostnameOf(path, o))
 	own := netmap.Self
 	if o.program.Container.HostNetwork {
 		own = netip.MustParseAddr(tree.Localhost)
+	} else {
+		services = services.VisibleTo(path, networks)
 	}
 	return hostname, services.HostsFile(path, hostname, own, aliasesOf(path, o))
 }
@@ -119,18 +121,18 @@ func aliasesOf(path string, o *order) map[string]string {
 	return aliases
 }
 
-// updateHosts gives running containers the names of children that have been added or removed.
+// updateHosts gives running containers the names of children that have been added or removed, or whose networks have changed.
 func (a *Agent) updateHosts() {
-	services := a.cfg.Ports.Services()
-	if maps.Equal(services, a.services) {
+	services, networks := a.cfg.Ports.Services(), a.cfg.Ports.Networks()
+	if maps.Equal(services, a.services) && networks.Equal(a.networks) {
 		return
 	}
-	a.services = services
+	a.services, a.networks = services, networks
 	for path, e := range a.table.children { // order-free: each container has its own file
 		for i := range e.child.orders {
 			o := &e.child.orders[i]
 			if o.program != nil && o.program.Container != nil && e.findLife(o.epoch) != nil {
-				_, hosts := hostsOf(path, o, services)
+				_, hosts := hostsOf(path, o, services, networks)
 				a.cfg.Runner.SetHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
 			}
 		}

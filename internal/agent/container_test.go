@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/tree"
@@ -52,7 +53,7 @@ func TestHostNameOfContainer(t *testing.T) {
 		{"shop/web/2", "2", "127.0.0.1", "web-2", true},
 		{"shop/" + long + "/2", "2", "169.254.1.3", long, false},
 	} {
-		name, hosts := hostsOf(tc.path, &order{instance: tc.instance, program: &tree.Program{Container: &tree.Container{HostNetwork: tc.hostNetwork}}}, nil)
+		name, hosts := hostsOf(tc.path, &order{instance: tc.instance, program: &tree.Program{Container: &tree.Container{HostNetwork: tc.hostNetwork}}}, nil, nil)
 		if name != tc.wantName || !strings.Contains(hosts, tc.wantIP+"\t"+name+"\n") {
 			t.Errorf("%+v: got the name %q and\n%s", tc, name, hosts)
 		}
@@ -64,7 +65,7 @@ func TestOwnNamesAndTheMachine(t *testing.T) {
 	services := netns.Services{"shop/mq": netip.MustParseAddr("198.18.0.7")}
 	program := &tree.Program{Container: &tree.Container{Hostname: "rabbit.test", Hosts: map[string]string{"broker": "shop/mq", "gate": tree.HostGateway}}}
 	for onlyReplica, child := range map[bool]string{true: own, false: service} {
-		name, hosts := hostsOf("shop/mq/2", &order{instance: "2", onlyReplica: onlyReplica, program: program}, services)
+		name, hosts := hostsOf("shop/mq/2", &order{instance: "2", onlyReplica: onlyReplica, program: program}, services, nil)
 		for _, line := range []string{own + "rabbit.test", own + "rabbit", own + "mq-2", child + "mq", child + "broker", machine + "gate", machine + machineHostName} {
 			if name != "rabbit.test" || !strings.Contains(hosts, line+"\n") {
 				t.Errorf("only replica %v: want %q, got the name %q and\n%s", onlyReplica, line, name, hosts)
@@ -87,6 +88,7 @@ type fixedServices struct {
 }
 
 func (f fixedServices) Services() netns.Services { return f.services }
+func (fixedServices) Networks() netmap.Networks  { return nil }
 
 func TestRunningContainersGetNewNames(t *testing.T) {
 	hosts := make(map[tree.Ref]string)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/tree"
@@ -43,6 +44,8 @@ type Ports interface {
 
 	// Services returns the addresses at which containers reach other children.
 	Services() netns.Services
+	// Networks says which of those children each container may resolve.
+	Networks() netmap.Networks
 	// PrepareContainer asks for the names and addresses that a container needs. It returns false while they are on their way.
 	PrepareContainer(path string, c *tree.Container) (isReady bool)
 }
@@ -60,6 +63,7 @@ func (noPorts) Shut(_ tree.Ref, stop func()) { stop() }
 func (noPorts) EndDrain(tree.Ref)            {}
 func (noPorts) Hold(time.Duration)           {}
 func (noPorts) Services() netns.Services     { return nil }
+func (noPorts) Networks() netmap.Networks    { return nil }
 
 func (noPorts) PrepareContainer(string, *tree.Container) bool { return true }
 func (noPorts) SetSites(tree.Ref, *tree.Program, []tree.Site) {}

@@ -38,7 +38,7 @@ func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) err
 		filled.program = o.program.With(values)
 	}
 	if o.program.Container != nil {
-		how.Hostname, how.Hosts = hostsOf(how.Path, o, a.cfg.Ports.Services())
+		how.Hostname, how.Hosts = hostsOf(how.Path, o, a.cfg.Ports.Services(), a.cfg.Ports.Networks())
 		how.defaultHostname, how.aliases = defaultHostnameOf(how.Path, o), aliasesOf(how.Path, o)
 		how.access = netmap.NewAccess(how.Path, o.program.Uses, ports)
 	}

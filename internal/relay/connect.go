@@ -56,6 +56,10 @@ func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tr
 		attempt = r.tryBackendsInTurn // new clients must not overtake those that have waited
 	}
 	mayPassUnready, passesUnready, wanted := a.OnceListening && !q.Direct, a.passesUnready, a.ctx
+	var container *containerClient
+	if at.isInRouter() {
+		container = &containerClient{addr: q.From.Addr(), port: new(a.Address.Address), to: at.addr}
+	}
 	r.wg.Go(func() {
 		defer cancel()
 		f := attempt(ctx, a, q)
@@ -73,6 +77,9 @@ func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tr
 		}
 		if f == nil && ctx.Err() != nil {
 			f = r.waitForUpdate(wanted, a, q, mayPassUnready)
+		}
+		if f != nil && container != nil {
+			r.watchContainerClient(f, container)
 		}
 		r.forwardOrReset(f, client)
 	})

@@ -8,10 +8,11 @@ import (
 
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nameserver"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file has what the relay does only for containers: it follows the node's router, runs the name server there, and keeps
-// trees apart.
+// trees and networks apart.
 
 // containerService is guarded by relay.mu.
 type containerService struct {
@@ -34,6 +35,29 @@ func (s *containerService) admitsClient(f *frontend, from net.Addr) bool {
 	return !f.isInRouter() || s.view.Directory.MayConnect(addrPortOf(from).Addr(), &f.address.Address.Address, f.addr)
 }
 
+// containerClient is a container of this node, with the port to which it has connected.
+type containerClient struct {
+	addr netip.Addr
+	port *tree.Address
+	to   netip.AddrPort
+}
+
+// watchContainerClient lets a later change of networks reset f. Such a change may also have come while the client was held.
+func (r *relay) watchContainerClient(f *flow, client *containerClient) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f.container = client
+	if r.containers.keepsApart(f) {
+		f.cut()
+	}
+}
+
+// keepsApart reports whether the client of f is a container whose networks keep it from the port.
+func (s *containerService) keepsApart(f *flow) bool {
+	c := f.container
+	return c != nil && len(s.view.Directory.Networks) > 0 && s.view.Directory.KeepsApart(c.addr, c.port, c.to)
+}
+
 // clientAddressOf returns the address in whose name the gate connects to a container.
 func (r *relay) clientAddressOf(q question) netip.Addr {
 	if q.Use == "" {
@@ -54,7 +78,11 @@ func (r *relay) setContainerView(view *netmap.RelayView) (needsOtherSockets bool
 	if view == nil {
 		return false
 	}
+	hasOtherNetworks := s.view != nil && !view.Directory.Networks.Equal(s.view.Directory.Networks)
 	needsOtherSockets, s.view = !view.HasSameSockets(s.view), view
+	if hasOtherNetworks {
+		r.cutMatchingFlows(s.keepsApart)
+	}
 	if s.names == nil {
 		s.names = nameserver.New("/etc/resolv.conf", r.lookUpNamed)
 	}

@@ -74,6 +74,7 @@ func (ur *updater) applySpec(spec tree.Spec, restored *Version, failed *node, ca
 	}
 	sh := ur.pools.shapeForSpec(&spec)
 	wasFailed := ur.nodes.failed
+	r.Networks = ur.updates.rollout.networksToKeep(&ur.nodes.spec, &spec)
 	ur.nodes.failed, ur.updates.rollout = false, r
 	ur.chooseOldForms(sh.WithScaledWorkers(spec))
 	sh.Extra = ur.pools.extrasForSpec(&spec) // they depend on the old forms

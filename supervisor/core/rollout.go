@@ -117,6 +117,8 @@ type rollout struct {
 	// Passed counts the instances that have passed their trial, by the path of each pool with waves (waves.go). It is replaced,
 	// never modified.
 	Passed map[string]int `json:"passed,omitempty" level:"9"`
+	// Networks has the networks of the earlier revisions that are still in force (networks.go). It is replaced, never modified.
+	Networks []tree.Memberships `json:"networks,omitempty" level:"9"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.

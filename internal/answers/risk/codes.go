@@ -20,6 +20,7 @@ const (
 	UserLost          Code = "user_lost"           // a child loses its user
 	URLOpened         Code = "url_opened"          // a URL loses allow or basic_auth
 	PortOpened        Code = "port_opened"         // other machines can reach a port
+	NetworkOpened     Code = "network_opened"      // a container loses the protection of its networks
 	SecretExposed     Code = "secret_exposed"      // a secret becomes an argument of a command
 	Retried           Code = "retried"             // a child that stopped its tree begins to be retried
 	NamesDeleted      Code = "names_deleted"       // a named pool loses its names

@@ -57,6 +57,7 @@ func Compare(c Comparison, advice Advisor) List {
 		l.addLostUser(name)
 		l.addOpenedPorts(name)
 		l.addBypasses(name)
+		l.addOpenedNetworks(name)
 		l.addSecretArguments(name)
 	}
 	l.addExpiringLogs()

@@ -66,7 +66,7 @@ func (s *composeService) warnOfSecondAddresses() {
 func (s *composeService) warnOfSharedAliases() {
 	for _, network := range s.Settings.Get("networks").Items {
 		for _, alias := range network.Get("aliases").Items {
-			if owner := s.p.ownerOfHostName(alias.Text); owner != s.Name {
+			if owner := s.p.ownerOfHostName(alias.Text); owner != s.Name && s.p.networks[owner].SeesName(s.p.networks[s.Name], alias.Text) {
 				s.c.warnOfKey("networks.aliases", alias, "a name leads to only one service, so "+textutil.Shorten(alias.Text, maxQuoted)+" leads to "+owner)
 				return
 			}

@@ -42,7 +42,7 @@ const maxCommonAliases = 32
 
 // convertHostNames gives the child the host names of its links and extra_hosts, and the further names of all services.
 // aliases has those further names.
-func (s *composeService) convertHostNames(aliases []hostName) {
+func (s *composeService) convertHostNames(aliases []serviceAlias) {
 	for _, host := range s.ExtraHosts {
 		if ip, err := netip.ParseAddr(host.Target); err == nil && ip.Zone() == "" || host.Target == tree.HostGateway {
 			s.addHostName(hostName{name: host.Name, address: host.Target})
@@ -57,11 +57,29 @@ func (s *composeService) convertHostNames(aliases []hostName) {
 	}
 	mentioned := s.mentionedNames()
 	for _, alias := range aliases {
+		if !s.seesAlias(alias) {
+			continue
+		}
 		_, isMentioned := slices.BinarySearch(mentioned, alias.name)
 		if isMentioned || len(aliases) <= maxCommonAliases || s.p.isFlat() && s.outside.mentions(alias.name) {
-			s.addHostName(alias)
+			s.addHostName(hostName{name: alias.name, child: alias.owner.c})
 		}
 	}
+}
+
+// serviceAlias is a further host name of a service.
+type serviceAlias struct {
+	name  string
+	owner *composeService
+}
+
+// seesAlias reports whether an alias exists on the networks of the service. The name of another service in reach comes first.
+func (s *composeService) seesAlias(alias serviceAlias) bool {
+	own := s.p.networks[s.Name]
+	if other := s.p.byName[alias.name]; other != nil && other != alias.owner && (other == s || own.CanReach(s.p.networks[other.Name])) {
+		return false
+	}
+	return own.SeesName(s.p.networks[alias.owner.Name], alias.name)
 }
 
 // addHostName adds an entry to hosts, unless the child has an entry of that name.
@@ -78,12 +96,11 @@ func (s *composeService) addHostName(host hostName) {
 }
 
 // listAliases returns the host names of services that are not the ids of their children.
-func (p *composeProject) listAliases() (aliases []hostName) {
+func (p *composeProject) listAliases() (aliases []serviceAlias) {
 	for _, s := range p.services {
 		for _, name := range s.HostNames {
-			isOtherService := p.byName[name] != nil && p.byName[name] != s
-			if name != s.c.id && !isOtherService && p.src.countCopies(len(p.services)/16) {
-				aliases = append(aliases, hostName{name: name, child: s.c})
+			if name != s.c.id && p.src.countCopies(len(p.services)/16) {
+				aliases = append(aliases, serviceAlias{name, s})
 			}
 		}
 	}

@@ -165,7 +165,7 @@ var serviceKeyRules = []keyRule{
 	// The network.
 	{"ports expose container_name hostname links extra_hosts networks", always, honoured, ""},
 	{"ports.app_protocol ports.mode ports.name", always, unneeded, onlyForDocker},
-	{"network_mode", isOneOf("host bridge default"), honoured, ""},
+	{"network_mode", isOneOf("host bridge default none"), honoured, ""},
 	{"network_mode", always, refused, "a container has a network of its own, or the network of its machine with network: host; " +
 		"let it reach the other service by its name instead of localhost"},
 	{"networks.use_service_name_alias", isTrue, unneeded, asAnyway},

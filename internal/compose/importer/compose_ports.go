@@ -28,10 +28,6 @@ func (s *composeService) convertNetworkMode() {
 			"or set the sysctl net.ipv4.ip_unprivileged_port_start=0 on the nodes")
 	}
 	s.takeIfMatches("network_mode", "none")
-	if isolation := s.p.networks[s.Name].Isolation; isolation != "" {
-		s.c.warnOfSkipped("networks", "its isolation", "in Compose "+isolation+", but here it can reach the other services, and whatever its node can reach; "+
-			"keep it in Docker if it must stay isolated")
-	}
 	for _, network := range s.Settings.Get("networks").Items {
 		for _, key := range []string{"ipv4_address", "ipv6_address"} {
 			if address := network.Get(key); !address.IsNull {
@@ -43,20 +39,6 @@ func (s *composeService) convertNetworkMode() {
 		s.c.setKey("hostname", yamlQuote(name), s.peekSetting("hostname"))
 	} else if name != "" {
 		s.c.warnOfSkipped("hostname", s.peekSetting("hostname"), fmt.Sprintf("it is not a valid host name of at most %d characters", tree.MaxHostname))
-	}
-}
-
-// warnOfJoinedNetworks names the first two services that the networks of Compose keep apart.
-func (p *composeProject) warnOfJoinedNetworks() {
-	kept := slices.DeleteFunc(slices.Clone(p.services), func(s *composeService) bool { return s.c.leftOutBecause != "" })
-	for i, a := range kept {
-		for _, b := range kept[i+1:] {
-			if first, second := p.networks[a.Name], p.networks[b.Name]; !first.CanReach(second) && !second.CanReach(first) {
-				p.d.addWarning("the networks of Compose isolate %s from %s, but all children of a tree can reach each other; "+
-					"put services that must stay apart into separate trees", a.Name, b.Name)
-				return
-			}
-		}
 	}
 }
 
@@ -176,7 +158,11 @@ func (sp *servicePorts) convertPortRange(port compose.Port) {
 		sp.c.warnOfSkipped("ports", "the publishing of "+describePort(port), fmt.Sprintf("a port is published on the address of every node; "+
 			"add publish: %d if that is safe", port.Published))
 		port.Published = 0
-	case port.IsPublished && network.NotPublished != "" && (network.Isolation != "" || !port.HostIP.IsLoopback()):
+	case port.IsPublished && network.Isolation != "":
+		sp.c.addWarning("%s is not published, as under Docker, because %s; to publish it, give the service a network that is not internal",
+			describePort(port), network.Isolation)
+		port.Published = 0
+	case port.IsPublished && network.NotPublished != "" && !port.HostIP.IsLoopback():
 		sp.c.warnOfSkipped("ports", "the publishing of "+describePort(port), fmt.Sprintf("other machines could not reach the port, because %s; "+
 			"add publish: %d if that is safe", network.NotPublished, port.Published))
 		port.Published = 0

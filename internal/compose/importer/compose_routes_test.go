@@ -259,12 +259,11 @@ func TestOtherSettingsCloseTheHost(t *testing.T) {
 	}
 }
 
-func TestLostIsolationCausesAWarning(t *testing.T) {
+func TestPortsThatDockerDoesNotPublish(t *testing.T) {
 	for _, c := range []imageCase{
-		{"networks: [back], ports: ['81:81']", "", "in Compose it is only on internal networks", "publish"},
-		{"network_mode: none, ports: ['81:81']", "", "in Compose it has network_mode: none", "publish"},
+		{"networks: [back], ports: ['81:81']", "", "because it is only on internal networks", "publish"},
+		{"network_mode: none, ports: ['81:81']", "", "because it has network_mode: none", "publish"},
 		{"networks: [local], ports: ['81:81']", "", "only on 127.0.0.1", "publish"},
-		{"networks: [side]", "b: {image: b}", "isolate a from b", "publish"},
 	} {
 		text, warnings := importRoutes(t, c)
 		if !strings.Contains(warnings, c.want) || strings.Contains(withoutCommentLines(text), c.unwanted) {

@@ -36,8 +36,8 @@ func (p *composeProject) groupIntoStagesAndConnect() error {
 		}
 	}
 	p.addProjectRemarks()
-	p.warnOfJoinedNetworks()
 	p.d.afterValidation = func() {
+		p.writeNetworks()
 		p.writeRoutes()
 		p.writeSteps()
 	}
@@ -121,9 +121,6 @@ func (p *composeProject) addProjectRemarks() {
 	d := p.d
 	if slices.ContainsFunc(d.children, func(c *child) bool { return c.findKey("mounts") != nil }) {
 		d.addRemark("Save this file in the folder of the compose file, because relative paths start there.")
-	}
-	if networks := p.Other.Get("networks").Items; len(networks) > 1 || len(networks) == 1 && !networks[0].Get("internal").IsNull {
-		d.addRemark("There are no separate networks: every service can reach the others, and whatever its node can reach.")
 	}
 	p.addDataRemarks()
 }

@@ -20,6 +20,7 @@ const (
 	Trust         Code = "trust"          // secrets, volumes or backups are kept off untrusted worker nodes
 	After         Code = "after"          // the tree will wait for another tree
 	Ports         Code = "ports"          // a port is missing, moves, closes, or has an unsuitable number
+	Networks      Code = "networks"       // containers will no longer reach something
 	PlainPassword Code = "plain_password" // a URL asks for a password without HTTPS
 	Hosts         Code = "hosts"          // a new host is shared, or gets certificates
 	Volumes       Code = "volumes"        // volumes are created, mirrored or no longer used

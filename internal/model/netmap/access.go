@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file decides which declared ports of other trees a container reaches.
+// This file decides which declared ports a container reaches.
 
 // Access is what the `uses` of a container open in other trees. It is fixed when the container starts, like its variables, so
 // an update of either tree does not cut a running container off. The keeper stores it, so the field names must not change.
@@ -49,17 +49,37 @@ func AccessKey(childPath string, access *Access, hosts map[string]string) string
 
 // MayConnect reports whether the container at client may connect to the port a, which has the service address to.
 func (d *Directory) MayConnect(client netip.Addr, a *tree.Address, to netip.AddrPort) bool {
-	if a.Publish != 0 {
-		return true
+	c := d.findLocal(client)
+	if c == nil {
+		return a.Publish != 0
 	}
-	i := slices.IndexFunc(d.Local, func(c Container) bool { return c.Addr == client })
-	if i < 0 {
-		return false
+	isOpen := a.Publish != 0 || c.Tree() == tree.TreeName(a.Path) || c.namesPort(a, to)
+	return isOpen && !d.keepsApart(c, a, to)
+}
+
+// KeepsApart reports whether the networks of the container at client keep it from a port. The arguments are those of MayConnect.
+func (d *Directory) KeepsApart(client netip.Addr, a *tree.Address, to netip.AddrPort) bool {
+	c := d.findLocal(client)
+	return c != nil && d.keepsApart(c, a, to)
+}
+
+func (d *Directory) keepsApart(c *Container, a *tree.Address, to netip.AddrPort) bool {
+	if c.Tree() != tree.TreeName(a.Path) {
+		return d.Networks.IsInternal(c.Path) && !c.namesPort(a, to)
 	}
-	c := &d.Local[i]
-	if c.Tree() == tree.TreeName(a.Path) {
-		return true
+	return d.Networks.Hides(c.Path, a.Path) && !d.Networks[c.Tree()].HasUse(c.Path, a)
+}
+
+// findLocal returns the container of this node that has an address, or nil.
+func (d *Directory) findLocal(addr netip.Addr) *Container {
+	if i := slices.IndexFunc(d.Local, func(c Container) bool { return c.Addr == addr }); i >= 0 {
+		return &d.Local[i]
 	}
+	return nil
+}
+
+// namesPort reports whether the container has a port of another tree in its uses or its hosts.
+func (c *Container) namesPort(a *tree.Address, to netip.AddrPort) bool {
 	child, value := a.Path, to.String()
 	if a.Pool != "" {
 		child, value = a.Pool, PoolDomain(a)

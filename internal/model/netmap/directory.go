@@ -38,6 +38,7 @@ type Directory struct {
 	// NamedPools has the paths of the named pools. The address of one of their containers may go to another instance later,
 	// so no name leads to it.
 	NamedPools []string
+	Networks   Networks
 	Local      []Container
 	Remote     []Instance
 }

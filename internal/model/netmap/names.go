@@ -18,10 +18,13 @@ type Names struct {
 	directory *Directory
 	clients   map[netip.Addr]*Container
 	byName    map[nameInTree][]*nameEntry
-	byAddr    map[netip.Addr]nameInTree
+	byAddr    map[netip.Addr]ownedName
 }
 
 type nameInTree struct{ tree, name string }
+
+// ownedName is a name with the path of its child or instance.
+type ownedName struct{ owner, name string }
 
 // nameEntry is one meaning of a name. Children of different supervisors may have the same name.
 type nameEntry struct {
@@ -31,20 +34,20 @@ type nameEntry struct {
 
 // NewNames indexes a directory.
 func NewNames(d *Directory) *Names {
-	n := &Names{directory: d, clients: make(map[netip.Addr]*Container), byName: make(map[nameInTree][]*nameEntry), byAddr: make(map[netip.Addr]nameInTree)}
+	n := &Names{directory: d, clients: make(map[netip.Addr]*Container), byName: make(map[nameInTree][]*nameEntry), byAddr: make(map[netip.Addr]ownedName)}
 	for i := range d.Local {
 		n.clients[d.Local[i].Addr] = &d.Local[i]
 	}
 	for _, owner := range slices.Sorted(maps.Keys(d.Services)) {
 		n.entryFor(ServiceName(owner), owner).addrs = []netip.Addr{d.Services[owner]}
 		n.entryFor(tasksPrefix+ServiceName(owner), owner)
-		n.byAddr[d.Services[owner]] = nameInTree{tree.TreeName(owner), ServiceName(owner)}
+		n.byAddr[d.Services[owner]] = ownedName{owner, ServiceName(owner)}
 	}
 	instances := d.allInstances()
 	slices.SortStableFunc(instances, func(a, b Instance) int { return rankOf(b) - rankOf(a) })
 	for _, i := range instances {
 		name := HostName(i.Path, i.OfMany)
-		n.byAddr[i.Addr] = nameInTree{i.Tree(), name}
+		n.byAddr[i.Addr] = ownedName{i.Path, name}
 		if slices.Contains(d.NamedPools, i.Child()) {
 			continue
 		}
@@ -100,7 +103,7 @@ func (n *Names) LookUp(client netip.Addr, name string) (addrs []netip.Addr, isOu
 	entries := n.byName[nameInTree{c.Tree(), strings.ToLower(name)}]
 	for above := path.Dir(c.Path); above != "." && len(entries) > 0; above = path.Dir(above) {
 		for _, e := range entries {
-			if strings.HasPrefix(e.owner, above+"/") {
+			if strings.HasPrefix(e.owner, above+"/") && !n.directory.Networks.Hides(c.Path, e.owner) {
 				return e.addrs, true
 			}
 		}
@@ -116,13 +119,24 @@ func (n *Names) resolveAlias(c *Container, target string) netip.Addr {
 	if target == c.Path {
 		return c.Addr
 	}
+	if n.directory.Networks.Hides(c.Path, target) {
+		return netip.Addr{}
+	}
 	return n.directory.Services[target]
+}
+
+// MayForward reports whether the queries of the container at client may go to the machine's name servers. A query can carry data,
+// so those of a container with only internal networks may not.
+func (n *Names) MayForward(client netip.Addr) bool {
+	c := n.clients[client]
+	return c == nil || !n.directory.Networks.IsInternal(c.Path)
 }
 
 // NameOf returns the name that an address has for the container at client, or "". isOurs is false if the machine's name
 // servers must answer.
 func (n *Names) NameOf(client, addr netip.Addr) (name string, isOurs bool) {
-	if c, known := n.clients[client], n.byAddr[addr]; c != nil && known.tree == c.Tree() {
+	c, known := n.clients[client], n.byAddr[addr]
+	if c != nil && tree.TreeName(known.owner) == c.Tree() && !n.directory.Networks.Hides(c.Path, known.owner) {
 		return known.name, true
 	}
 	return "", n.directory.Range.Contains(addr) || fixedRange.Contains(addr) || NamedRange.Contains(addr)

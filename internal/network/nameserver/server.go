@@ -53,8 +53,13 @@ func (s *Server) ServeDNS(w dns.ResponseWriter, query *dns.Msg) {
 	client, _ := netip.ParseAddrPort(w.RemoteAddr().String())
 	network := w.LocalAddr().Network()
 	reply := s.answerOwnName(client.Addr().Unmap(), query)
-	if reply == nil {
+	switch {
+	case reply != nil:
+	case s.names.Load().MayForward(client.Addr().Unmap()):
 		reply = s.upstreams.forward(network, query)
+	default:
+		reply = new(dns.Msg).SetRcode(query, dns.RcodeNameError)
+		reply.RecursionAvailable = true
 	}
 	size := dns.MinMsgSize
 	if options := query.IsEdns0(); options != nil {

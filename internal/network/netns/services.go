@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/tree"
 )
 
 // Services maps the paths of children to their addresses in netmap.ServiceRange. A value is never modified once it is shared.
@@ -38,6 +39,16 @@ func (s Services) For(cluster string, paths []string) Services {
 		}
 	}
 	return next
+}
+
+// VisibleTo returns the addresses without those that its networks hide from the container with this path.
+func (s Services) VisibleTo(childPath string, networks netmap.Networks) Services {
+	if len(networks[tree.TreeName(childPath)]) == 0 {
+		return s
+	}
+	visible := maps.Clone(s)
+	maps.DeleteFunc(visible, func(other string, _ netip.Addr) bool { return networks.Hides(childPath, other) })
+	return visible
 }
 
 // HostsFile returns the /etc/hosts of a container. It has the container's own name, the names in extra, and the children

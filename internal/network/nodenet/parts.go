@@ -163,7 +163,9 @@ func (n *Network) restoreUplink(p *parts) {
 // applyTables fills the router's sets. plan may be nil.
 func (n *Network) applyTables(plan *Plan) error {
 	var t router.Tables
+	paths := make(map[netip.Addr]string)
 	for addr, m := range n.members {
+		paths[addr] = m.Path
 		t.Local = append(t.Local, router.Attachment{Addr: addr, Group: m.group})
 		if m.Exclusive {
 			t.Exclusive = append(t.Exclusive, addr)
@@ -182,8 +184,10 @@ func (n *Network) applyTables(plan *Plan) error {
 	for _, i := range plan.Directory.Remote {
 		if group, has := n.groups[i.Tree()]; has && n.members[i.Addr] == nil {
 			t.Remote = append(t.Remote, router.Attachment{Addr: i.Addr, Group: group})
+			paths[i.Addr] = i.Path
 		}
 	}
+	t.Separation = plan.Directory.Networks.Separate(paths)
 	return n.parts.router.Apply(&t)
 }
 

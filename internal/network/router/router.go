@@ -42,7 +42,7 @@ func Create(id string) (*Router, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := Adopt(namespace)
+	r, err := open(namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -54,8 +54,20 @@ func Create(id string) (*Router, error) {
 	return r, nil
 }
 
-// Adopt opens the router of an earlier agent. It takes ownership of namespace.
+// Adopt opens the router of an earlier agent, and gives it the rules of this version. It takes ownership of namespace.
 func Adopt(namespace *os.File) (*Router, error) {
+	r, err := open(namespace)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.setRules(); err != nil {
+		r.Close()
+		return nil, err
+	}
+	return r, nil
+}
+
+func open(namespace *os.File) (*Router, error) {
 	r := &Router{namespace: namespace}
 	err := netns.Within(namespace, func() (err error) {
 		if r.links, err = netlink.NewHandle(unix.NETLINK_ROUTE, unix.NETLINK_NETFILTER); err != nil {
@@ -116,7 +128,7 @@ func (r *Router) setUp() error {
 	if err != nil {
 		return fmt.Errorf("cannot give the router its addresses: %w", err)
 	}
-	return r.addRules()
+	return r.setRules()
 }
 
 // makeLocal lets the relay listen on all addresses of a range.

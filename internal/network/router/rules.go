@@ -16,7 +16,8 @@ import (
 )
 
 // This file has the router's rules. Each has a comment with the same rule as the nft command writes it. A router outlives
-// upgrades, so a later version that needs other rules must replace them in Adopt.
+// upgrades, so Adopt replaces them. A node that goes back to version 0.9 keeps them, so the rules for networks
+// must allow everything while their sets are empty.
 
 var table = &nftables.Table{Name: "router", Family: nftables.TableFamilyIPv4}
 
@@ -27,6 +28,9 @@ const (
 	membersSet   = "members"
 	exclusiveSet = "exclusive"
 	selfSet      = "self"
+	classesSet   = "classes"
+	linksSet     = "links"
+	internalSet  = "internal"
 )
 
 // setNamed describes a set. Each has a fixed ID, because package nftables would take one from a counter without a lock.
@@ -38,12 +42,15 @@ func setNamed(name string) *nftables.Set {
 		membersSet:   {ID: 3, KeyType: nftables.MustConcatSetType(nftables.TypeDevGroup, addr)},
 		exclusiveSet: {ID: 4, KeyType: addr},
 		selfSet:      {ID: 5, KeyType: nftables.MustConcatSetType(addr, addr)},
+		classesSet:   {ID: 6, KeyType: addr, IsMap: true, DataType: nftables.TypeMark},
+		linksSet:     {ID: 7, KeyType: nftables.MustConcatSetType(nftables.TypeMark, nftables.TypeMark)},
+		internalSet:  {ID: 8, KeyType: addr},
 	}[name]
 	set.Table, set.Name = table, name
 	return set
 }
 
-var setNames = []string{declaredSet, targetsSet, membersSet, exclusiveSet, selfSet}
+var setNames = []string{declaredSet, targetsSet, membersSet, exclusiveSet, selfSet, classesSet, linksSet, internalSet}
 
 // The parts of a key go into consecutive registers of four bytes.
 const (
@@ -57,9 +64,14 @@ type rule = []expr.Any
 var (
 	accept = rule{&expr.Verdict{Kind: expr.VerdictAccept}}
 	drop   = rule{&expr.Verdict{Kind: expr.VerdictDrop}}
+	refuse = rule{&expr.Reject{Type: unix.NFT_REJECT_ICMP_UNREACH, Code: portUnreachable}}
 )
 
-func (r *Router) addRules() error {
+// portUnreachable is a code of ICMP.
+const portUnreachable = 3
+
+// setRules replaces all rules in one transaction. The sets keep their content.
+func (r *Router) setRules() error {
 	r.nft.AddTable(table)
 	for _, name := range setNames {
 		if err := r.nft.AddSet(setNamed(name), nil); err != nil {
@@ -67,7 +79,7 @@ func (r *Router) addRules() error {
 		}
 	}
 	r.addChain("prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, nftables.ChainPriorityNATDest, destinationRules())
-	r.addChain("forward", nftables.ChainTypeFilter, nftables.ChainHookForward, nftables.ChainPriorityFilter, forwardRules())
+	r.addChain("forward", nftables.ChainTypeFilter, nftables.ChainHookForward, nftables.ChainPriorityFilter, slices.Concat(networkRules(), forwardRules()))
 	r.addChain("postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, nftables.ChainPriorityNATSource, sourceRules())
 	r.addChain("input", nftables.ChainTypeFilter, nftables.ChainHookInput, nftables.ChainPriorityFilter, []rule{
 		// Only the node's own containers reach the relay's sockets.
@@ -89,6 +101,7 @@ func (r *Router) addRules() error {
 
 func (r *Router) addChain(name string, kind nftables.ChainType, hook *nftables.ChainHook, priority *nftables.ChainPriority, rules []rule) {
 	chain := r.nft.AddChain(&nftables.Chain{Name: name, Table: table, Type: kind, Hooknum: hook, Priority: priority})
+	r.nft.FlushChain(chain)
 	for _, one := range rules {
 		r.nft.AddRule(&nftables.Rule{Table: table, Chain: chain, Exprs: one})
 	}
@@ -97,21 +110,37 @@ func (r *Router) addChain(name string, kind nftables.ChainType, hook *nftables.C
 // destinationRules send a declared port of a service address to the relay, and any other port to an instance.
 func destinationRules() []rule {
 	port := &expr.Payload{DestRegister: third, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2}
-	target := isIn(targetsSet)
-	target.DestRegister, target.IsDestRegSet = first, true
 	return []rule{
 		// ip daddr . meta l4proto . th dport @declared accept
 		slices.Concat(rule{loadDestination(first), loadMeta(expr.MetaKeyL4PROTO, second), port, isIn(declaredSet)}, accept),
 		// dnat to ip daddr map @targets
-		{loadDestination(first), target, &expr.NAT{Type: expr.NATTypeDestNAT, Family: unix.NFPROTO_IPV4, RegAddrMin: first}},
+		{loadDestination(first), translate(targetsSet, first), &expr.NAT{Type: expr.NATTypeDestNAT, Family: unix.NFPROTO_IPV4, RegAddrMin: first}},
 	}
+}
+
+// networkRules keep the networks of a tree apart. They come before the rule for known connections, so a change of networks also ends
+// the connections that it no longer allows.
+func networkRules() (rules []rule) {
+	// ip saddr . ip daddr != @self (ip saddr map @classes) . (ip daddr map @classes) != @links
+	// The nft command cannot write this rule. It does not match unless both addresses have a class.
+	isApart := rule{
+		loadSource(first), translate(classesSet, first), loadDestination(second), translate(classesSet, second), isNotIn(linksSet),
+		loadSource(first), loadDestination(second), isNotIn(selfSet),
+	}
+	// ip saddr @internal oifname "uplink"
+	leavesInternal := slices.Concat(rule{loadSource(first), isIn(internalSet)}, hasInterface(expr.MetaKeyOIFNAME, uplinkInterface))
+	// An open TCP connection ignores ICMP.
+	// meta l4proto tcp reject with tcp reset
+	reset := rule{loadMeta(expr.MetaKeyL4PROTO, first), isEqual([]byte{unix.IPPROTO_TCP}), &expr.Reject{Type: unix.NFT_REJECT_TCP_RST}}
+	for _, isForbidden := range []rule{isApart, leavesInternal} {
+		rules = append(rules, slices.Concat(isForbidden, reset), slices.Concat(isForbidden, refuse))
+	}
+	return rules
 }
 
 // forwardRules decide which connections containers may open. The sending node checks the tree, because the receiving node
 // may not have heard of a new container yet.
 func forwardRules() []rule {
-	const portUnreachable = 3
-	refuse := &expr.Reject{Type: unix.NFT_REJECT_ICMP_UNREACH, Code: portUnreachable}
 	fromMesh := hasInterface(expr.MetaKeyIIFNAME, meshInterface)
 	return []rule{
 		// ct state established,related accept; ct state invalid drop
@@ -125,7 +154,7 @@ func forwardRules() []rule {
 		// oifname "uplink" accept
 		slices.Concat(hasInterface(expr.MetaKeyOIFNAME, uplinkInterface), accept),
 		// ip daddr @exclusive reject
-		{loadDestination(first), isIn(exclusiveSet), refuse},
+		slices.Concat(rule{loadDestination(first), isIn(exclusiveSet)}, refuse),
 		// iifname "mesh" accept
 		slices.Concat(fromMesh, accept),
 		// iifgroup . ip daddr @members accept
@@ -178,6 +207,19 @@ func isEqual(value []byte) expr.Any { return &expr.Cmp{Op: expr.CmpOpEq, Registe
 
 func isIn(set string) *expr.Lookup {
 	return &expr.Lookup{SourceRegister: first, SetName: set, SetID: setNamed(set).ID}
+}
+
+func isNotIn(set string) *expr.Lookup {
+	lookup := isIn(set)
+	lookup.Invert = true
+	return lookup
+}
+
+// translate replaces the key in a register by its value in a map. The rule ends if the map lacks the key.
+func translate(set string, register uint32) *expr.Lookup {
+	lookup := isIn(set)
+	lookup.SourceRegister, lookup.DestRegister, lookup.IsDestRegSet = register, register, true
+	return lookup
 }
 
 func hasInterface(key expr.MetaKey, name string) rule {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/nftables"
 	nlsocket "github.com/mdlayher/netlink"
+	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
@@ -26,6 +27,8 @@ type Tables struct {
 	Local, Remote []Attachment
 	// Exclusive has the local containers that only the relay may connect to.
 	Exclusive []netip.Addr
+	// Separation keeps the containers of one group apart if they share no network.
+	Separation netmap.Separation
 }
 
 // Port is a TCP or UDP port of a service address.
@@ -54,7 +57,7 @@ func (t *Tables) encode() map[string]elements {
 		sets[targetsSet][string(service.AsSlice())] = string(instance.AsSlice())
 	}
 	for _, a := range slices.Concat(t.Local, t.Remote) {
-		sets[membersSet][string(append(binary.NativeEndian.AppendUint32(nil, a.Group), a.Addr.AsSlice()...))] = ""
+		sets[membersSet][encodeNumber(a.Group)+string(a.Addr.AsSlice())] = ""
 	}
 	for _, a := range t.Local {
 		sets[selfSet][string(slices.Repeat(a.Addr.AsSlice(), 2))] = ""
@@ -62,8 +65,19 @@ func (t *Tables) encode() map[string]elements {
 	for _, addr := range t.Exclusive {
 		sets[exclusiveSet][string(addr.AsSlice())] = ""
 	}
+	for addr, class := range t.Separation.Classes {
+		sets[classesSet][string(addr.AsSlice())] = encodeNumber(class)
+	}
+	for _, link := range t.Separation.Links {
+		sets[linksSet][encodeNumber(link[0])+encodeNumber(link[1])] = ""
+	}
+	for _, addr := range t.Separation.Internal {
+		sets[internalSet][string(addr.AsSlice())] = ""
+	}
 	return sets
 }
+
+func encodeNumber(n uint32) string { return string(binary.NativeEndian.AppendUint32(nil, n)) }
 
 // Apply replaces the content of the sets. It sends only the differences.
 func (r *Router) Apply(t *Tables) error {

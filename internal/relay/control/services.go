@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/tree"
@@ -19,6 +21,13 @@ func (c *Controller) Services() netns.Services {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.services
+}
+
+// Networks implements agent.Ports.
+func (c *Controller) Networks() netmap.Networks {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.known.Addresses.Networks
 }
 
 // enableServices makes the relay serve containers from now on. The caller holds mu.
@@ -44,6 +53,7 @@ func (c *Controller) updateServices() {
 	}
 	paths = slices.DeleteFunc(paths, func(path string) bool { return slices.Contains(c.known.Addresses.NamedPools, path) })
 	c.network.isStale = true
+	wait.Wake(c.network.wake)
 	c.services = c.services.For(c.node.Cluster, paths)
 	c.queueUpdate(func(s *session) { s.next.Services = &relay.Services{ByPath: c.services} })
 }

@@ -216,6 +216,7 @@ func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, others map[str
 			applynote.WithCode(applynote.After, missingAfterNotes(v, next.After, others)...),
 			applynote.WithCode(applynote.Ports, s.portNotes(v, next, others)...),
 			applynote.WithCode(applynote.Ports, closedListenNotes(v, next)...),
+			applynote.WithCode(applynote.Networks, networkNotes(v, next)...),
 			level9RuleNotes(v, next),
 			plainPasswordNotes(v, next),
 			applynote.WithCode(applynote.Volumes, volumeNotes(v, next)...),

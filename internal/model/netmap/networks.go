@@ -1,0 +1,76 @@
+package netmap
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file applies the networks of trees to containers and their addresses (P42).
+
+// Networks has the tree.Reach of each tree with networks, by its name. A value is never modified once it is shared.
+type Networks map[string]tree.Reach
+
+// Equal reports whether two values say the same.
+func (n Networks) Equal(other Networks) bool { return maps.EqualFunc(n, other, tree.Reach.Equal) }
+
+// Hides reports whether the container with the path client must not resolve or reach server, because they belong to one tree
+// and share no network. server is the path of a child or an instance.
+func (n Networks) Hides(client, server string) bool {
+	name := tree.TreeName(client)
+	return client != server && name == tree.TreeName(server) && !n[name].Connects(client, server)
+}
+
+// IsInternal reports whether the container with this path must reach nothing outside its tree.
+func (n Networks) IsInternal(client string) bool {
+	return !n[tree.TreeName(client)].LeadsOutside(client)
+}
+
+// Separation is Networks in the form that a router needs. Containers with the same networks form a class, so its size does not
+// grow with the square of their number.
+type Separation struct {
+	// Classes has the class of each container whose tree has networks.
+	Classes map[netip.Addr]uint32
+	// Links has the pairs of classes in which the first reaches the second. A class need not reach itself.
+	Links [][2]uint32
+	// Internal has the containers that reach nothing outside.
+	Internal []netip.Addr
+}
+
+// Separate returns the Separation of containers, which are given as their paths by address.
+func (n Networks) Separate(containers map[netip.Addr]string) Separation {
+	s := Separation{Classes: make(map[netip.Addr]uint32)}
+	numbers := make(map[[2]string]uint32)          // by tree and tree.Reach.ClassOf
+	examples := make(map[string]map[uint32]string) // the path of one container of each class, by tree
+	for _, addr := range slices.SortedFunc(maps.Keys(containers), netip.Addr.Compare) {
+		path := containers[addr]
+		name := tree.TreeName(path)
+		if len(n[name]) == 0 {
+			continue
+		}
+		key := [2]string{name, n[name].ClassOf(path)}
+		if numbers[key] == 0 {
+			numbers[key] = uint32(len(numbers) + 1)
+			if examples[name] == nil {
+				examples[name] = make(map[uint32]string)
+			}
+			examples[name][numbers[key]] = path
+		}
+		s.Classes[addr] = numbers[key]
+		if n.IsInternal(path) {
+			s.Internal = append(s.Internal, addr)
+		}
+	}
+	for name, classes := range examples { // order-free: Links is a set
+		for from, client := range classes { // order-free: Links is a set
+			for to, server := range classes { // order-free: Links is a set
+				if n[name].Connects(client, server) {
+					s.Links = append(s.Links, [2]uint32{from, to})
+				}
+			}
+		}
+	}
+	return s
+}

@@ -1,0 +1,95 @@
+package netmap
+
+import (
+	"net/netip"
+	"slices"
+	"testing"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// newSeparatedDirectory returns a node with one container for each path. The container with index i has 10.208.0.i.
+func newSeparatedDirectory(paths ...string) *Directory {
+	worker := func(id string, networks ...string) tree.ChildSpec {
+		return tree.ChildSpec{ID: id, Networks: networks, Program: &tree.Program{Container: new(tree.Container)}}
+	}
+	shop := tree.Spec{
+		Name: "shop", Networks: map[string]tree.Network{"front": {}, "back": {Internal: true}, "alone": {Isolated: true}},
+		Children: []tree.ChildSpec{
+			worker("db", "back"), worker("admin"), worker("proxy", "front"), worker("app", "back", "front"), worker("tenant", "alone"),
+		},
+	}
+	shop.Children[0].Program.Ports = []tree.Port{{Name: "sql"}, {Name: "stats"}}
+	shop.Children[1].Program.Uses = map[string]string{"DB": "shop/db"}
+	d := &Directory{Networks: Networks{"shop": {shop.Memberships()}}, Services: map[string]netip.Addr{"shop/db": addr("198.18.0.1")}}
+	for i, path := range paths {
+		own := netip.AddrFrom4([4]byte{10, 208, 0, byte(i)})
+		d.Local = append(d.Local, Container{Path: path, Addr: own, Hosts: map[string]string{"sql": "shop/db", "mail": "blog/mail"}})
+	}
+	return d
+}
+
+func TestNetworksDecideOnDeclaredPorts(t *testing.T) {
+	for _, c := range []struct {
+		client string
+		to     tree.Address
+		want   bool
+	}{
+		{"shop/app/1", tree.Address{Path: "shop/db", Name: "sql"}, true},
+		{"shop/proxy", tree.Address{Path: "shop/db", Name: "sql"}, false},
+		{"shop/proxy", tree.Address{Path: "shop/db", Name: "sql", Publish: 5432}, false},
+		{"shop/removed", tree.Address{Path: "shop/admin"}, false},
+		{"shop/admin", tree.Address{Path: "shop/db", Name: "sql"}, true},
+		{"shop/admin", tree.Address{Path: "shop/db", Name: "stats"}, false},
+		{"shop/tenant/acme", tree.Address{Path: "shop/tenant/acme", Pool: "shop/tenant"}, true},
+		{"shop/tenant/acme", tree.Address{Path: "shop/tenant/other", Pool: "shop/tenant"}, false},
+		{"shop/app/1", tree.Address{Path: "blog/web", Publish: 80}, true},
+		{"shop/db", tree.Address{Path: "blog/web", Publish: 80}, false},
+		{"shop/db", tree.Address{Path: "blog/mail"}, true},
+		{"blog/web", tree.Address{Path: "shop/db", Name: "sql"}, true}, // it is in its hosts
+	} {
+		d := newSeparatedDirectory(c.client)
+		if got := d.MayConnect(d.Local[0].Addr, &c.to, netip.AddrPort{}); got != c.want {
+			t.Errorf("P42: from %s to %+v: got %v", c.client, c.to, got)
+		}
+	}
+}
+
+func TestNetworksHideNames(t *testing.T) {
+	d := newSeparatedDirectory("shop/db", "shop/app", "shop/proxy")
+	names, db := NewNames(d), d.Local[0].Addr
+	for i, c := range d.Local {
+		want := i < 2
+		for _, name := range []string{"db", "tasks.db", "sql"} {
+			if _, got := names.LookUp(c.Addr, name); got != want {
+				t.Errorf("P42: %s knows %s: got %v", c.Path, name, got)
+			}
+		}
+		if name, _ := names.NameOf(c.Addr, db); (name != "") != want {
+			t.Errorf("P42: %s gets %q for the address of db", c.Path, name)
+		}
+		if got := names.MayForward(c.Addr); got != (c.Addr != db) {
+			t.Errorf("P42: the queries of %s are forwarded: got %v", c.Path, got)
+		}
+	}
+}
+
+func TestClassesAgreeWithNetworks(t *testing.T) {
+	d := newSeparatedDirectory("shop/db", "shop/app/1", "shop/app/2", "shop/proxy", "shop/admin", "shop/tenant/a", "shop/tenant/b")
+	paths := map[netip.Addr]string{addr("10.208.1.1"): "blog/web"}
+	for _, c := range d.Local {
+		paths[c.Addr] = c.Path
+	}
+	s := d.Networks.Separate(paths)
+	for _, a := range d.Local {
+		for _, b := range d.Local {
+			isLinked := slices.Contains(s.Links, [2]uint32{s.Classes[a.Addr], s.Classes[b.Addr]})
+			if a.Path != b.Path && isLinked == d.Networks.Hides(a.Path, b.Path) {
+				t.Errorf("P42: the classes of %s and %s are linked: got %v", a.Path, b.Path, isLinked)
+			}
+		}
+	}
+	if len(s.Classes) != len(d.Local) || s.Classes[d.Local[5].Addr] != s.Classes[d.Local[6].Addr] || !slices.Equal(s.Internal, []netip.Addr{d.Local[0].Addr}) {
+		t.Errorf("want no class for blog, one class for the tenants, and only db as internal; got %+v", s)
+	}
+}

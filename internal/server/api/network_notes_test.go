@@ -1,0 +1,25 @@
+package api
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/selfware/selfware/tree"
+)
+
+func TestPlanSaysWhatNetworksCutOff(t *testing.T) {
+	image := &tree.Program{Container: new(tree.Container)}
+	running := &tree.Spec{Name: "shop", Children: []tree.ChildSpec{{ID: "proxy", Program: image}, {ID: "app", Program: image}, {ID: "db", Program: image}}}
+	next := &tree.Spec{Name: "shop", Networks: map[string]tree.Network{"back": {Internal: true}}, Children: slices.Clone(running.Children)}
+	next.Children[1].Networks, next.Children[2].Networks = []string{"back", tree.DefaultNetwork}, []string{"back"}
+	want := []string{
+		"because of its networks, shop/proxy will no longer reach db",
+		"because of its networks, shop/db will no longer reach proxy and anything outside the tree",
+	}
+	if got := describeLostReach(running, next); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := describeLostReach(next, next); got != nil {
+		t.Errorf("the second deploy has the notes %q", got)
+	}
+}

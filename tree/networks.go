@@ -1,0 +1,180 @@
+package tree
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+)
+
+// This file says which containers of a tree reach each other, and which reach the outside.
+
+// DefaultNetwork is the network of a worker without ChildSpec.Networks. It exists even if Spec.Networks lacks it.
+const DefaultNetwork = "default"
+
+// MaxNetworks limits Spec.Networks.
+const MaxNetworks = 256
+
+// Network has the settings of a network of containers.
+type Network struct {
+	// Internal means that the network does not lead outside the tree.
+	Internal bool `json:"internal,omitempty"`
+	// Isolated means that the network does not connect its containers with each other.
+	Isolated bool `json:"isolated,omitempty"`
+}
+
+// Membership is what one revision lets the containers of a worker reach. Rollouts store it.
+type Membership struct {
+	// Shared has the sorted names of the worker's networks that are not isolated.
+	Shared []string `json:"shared,omitempty"`
+	// IsInternal is true if all its networks are internal.
+	IsInternal bool `json:"internal,omitempty"`
+	// Uses has the sorted ports of its own tree that it uses, such as shop/db:main.
+	Uses []string `json:"uses,omitempty"`
+}
+
+// SharesNetworkWith reports whether the containers of two workers reach each other.
+func (m Membership) SharesNetworkWith(other Membership) bool {
+	return slices.ContainsFunc(m.Shared, func(name string) bool { return slices.Contains(other.Shared, name) })
+}
+
+func (m Membership) equals(other Membership) bool {
+	return m.IsInternal == other.IsInternal && slices.Equal(m.Shared, other.Shared) && slices.Equal(m.Uses, other.Uses)
+}
+
+// Memberships has the Membership of each worker of one revision, by its path. Instances have no entries of their own.
+type Memberships map[string]Membership
+
+// Equal reports whether two revisions have the same workers on the same networks.
+func (all Memberships) Equal(other Memberships) bool {
+	return maps.EqualFunc(all, other, Membership.equals)
+}
+
+// Find returns the Membership of the worker or the instance at a path.
+func (all Memberships) Find(workerPath string) (m Membership, found bool) {
+	m, found = all[workerPath]
+	if !found {
+		m, found = all[path.Dir(workerPath)]
+	}
+	return m, found
+}
+
+// Memberships returns the networks of all workers.
+func (s *Spec) Memberships() Memberships {
+	firstPorts := make(map[string]string)
+	s.EachProgram(func(workerPath string, p *Program) {
+		if len(p.Ports) > 0 {
+			firstPorts[workerPath] = p.Ports[0].Name
+		}
+	})
+	all := make(Memberships)
+	eachWorker(s.Name, s.Children, func(workerPath string, c *ChildSpec) {
+		m := s.MembershipOf(c)
+		for _, use := range c.Program.Uses { // order-free: sorted below
+			if TreeName(use) != s.Name {
+				continue
+			}
+			if !strings.Contains(use, ":") {
+				use += ":" + cmp.Or(firstPorts[use], firstPorts[path.Dir(use)])
+			}
+			m.Uses = append(m.Uses, use)
+		}
+		slices.Sort(m.Uses)
+		all[workerPath] = m
+	})
+	return all
+}
+
+// MembershipOf returns the Membership of a worker, without Uses. The worker may be from an earlier revision. A network that
+// the tree no longer has counts as internal, so that a removed worker gains nothing while it stops.
+func (s *Spec) MembershipOf(c *ChildSpec) Membership {
+	names := c.Networks
+	if len(names) == 0 {
+		names = []string{DefaultNetwork}
+	}
+	m := Membership{IsInternal: c.Program.HasOwnNetwork()}
+	for _, name := range names {
+		network, isDeclared := s.Networks[name]
+		if !network.Internal && (isDeclared || name == DefaultNetwork) {
+			m.IsInternal = false
+		}
+		if !network.Isolated {
+			m.Shared = append(m.Shared, name)
+		}
+	}
+	return m
+}
+
+// Reach has the Memberships of the revisions that are in force, with the current revision first. It allows whatever one of them
+// allows. The empty Reach belongs to a tree without networks, and allows everything.
+type Reach []Memberships
+
+// Equal reports whether two values have the same revisions.
+func (r Reach) Equal(other Reach) bool { return slices.EqualFunc(r, other, Memberships.Equal) }
+
+// Connects reports whether two workers or instances of the tree share a network.
+func (r Reach) Connects(client, server string) bool {
+	return len(r) == 0 || slices.ContainsFunc(r, func(all Memberships) bool {
+		a, _ := all.Find(client)
+		b, _ := all.Find(server)
+		return a.SharesNetworkWith(b)
+	})
+}
+
+// LeadsOutside reports whether a worker or an instance has a network that is not internal.
+func (r Reach) LeadsOutside(client string) bool {
+	return len(r) == 0 || slices.ContainsFunc(r, func(all Memberships) bool {
+		m, found := all.Find(client)
+		return found && !m.IsInternal
+	})
+}
+
+// HasUse reports whether a worker or an instance names a port of its own tree in Program.Uses.
+func (r Reach) HasUse(client string, a *Address) bool {
+	name, _, _ := strings.Cut(a.Name, "@") // a lingering address may have a suffix
+	return slices.ContainsFunc(r, func(all Memberships) bool {
+		m, _ := all.Find(client)
+		return slices.Contains(m.Uses, a.Path+":"+name) || slices.Contains(m.Uses, a.Pool+":"+name)
+	})
+}
+
+// ClassOf returns a text that two workers or instances have in common only if Connects treats them alike.
+func (r Reach) ClassOf(workerPath string) (class string) {
+	for _, all := range r {
+		m, _ := all.Find(workerPath)
+		class += strings.Join(m.Shared, ",") + ";"
+	}
+	return class
+}
+
+// validateNetworks checks the networks of the tree and of its workers.
+func validateNetworks(s *Spec) (err error) {
+	if len(s.Networks) > MaxNetworks {
+		return specError("spec.networks.many", text(s.Name), numberText(MaxNetworks))
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Networks)) {
+		if !ValidID(name) {
+			return specError("spec.networks", text(s.Name), plainText(name))
+		}
+	}
+	eachWorker(s.Name, s.Children, func(workerPath string, c *ChildSpec) {
+		for i, name := range c.Networks {
+			_, isDeclared := s.Networks[name]
+			if err == nil && (!isDeclared && name != DefaultNetwork || i > 0 && name <= c.Networks[i-1]) {
+				err = specError("spec.networks", text(workerPath), plainText(name))
+			}
+		}
+	})
+	return err
+}
+
+func eachWorker(parent string, children []ChildSpec, visit func(workerPath string, c *ChildSpec)) {
+	for i := range children {
+		c, childPath := &children[i], parent+"/"+children[i].ID
+		if c.Program != nil {
+			visit(childPath, c)
+		}
+		eachWorker(childPath, c.Children, visit)
+	}
+}
