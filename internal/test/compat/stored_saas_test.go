@@ -61,7 +61,7 @@ func checkStrandedCopy(s stored) {
 // importStrandedCopy follows the advice of status, and adds the name again.
 func importStrandedCopy(s stored) {
 	runShell(s.T, fmt.Sprintf("tar -C '%s' -c . | '%s' volumes import saas/data/dune --data '%s'", s.findStrandedData(), s.Bin, s.Nodes[0].Dir))
-	s.command("instances", "add", "saas/tenants", "dune")
+	s.command("instances", "add", "saas/tenants", "dune", "--yes")
 	s.checkTenant("dune")
 }
 

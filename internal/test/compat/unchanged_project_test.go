@@ -55,20 +55,21 @@ func TestUnchangedProjectRestartsNothing(t *testing.T) {
 		return ""
 	}))["shop/web"]
 
-	applyAgain := func(when string) {
+	applyAgain := func(when, answer string, revision int) {
 		t.Helper()
-		if out := c.CLI(apply...); !strings.Contains(out, "no changes") {
+		if out := c.CLI(apply...); !strings.Contains(out, answer) {
 			t.Errorf("%s, the same project changes the tree:\n%s", when, out)
 		}
 		s := c.Status()
-		if web := lab.Workers(s)["shop/web"]; web.PID != before.PID || web.Epoch != before.Epoch || s.Trees[0].Revision != 1 {
+		if web := lab.Workers(s)["shop/web"]; web.PID != before.PID || web.Epoch != before.Epoch || s.Trees[0].Revision != revision {
 			t.Errorf("%s, the tree has revision %d, and shop/web is\n%+v\nbut it was\n%+v", when, s.Trees[0].Revision, web, before)
 		}
 		c.expectOutput("git\nupload\nkept\n", "cat /media/logo /media/upload /state.json")
 	}
 	c.upgradeNode(now)
-	applyAgain("after the upgrade")
+	applyAgain("after the upgrade", "no changes", 1)
 	c.CLI("upgrade", "--finish", "--yes", "--data", data)
 	waitForLevel(c.Cluster, fsm.MaxLevel)
-	applyAgain("at the newest level")
+	applyAgain("when it gets the rules of the newest level", "(revision 2)\n", 2)
+	applyAgain("at the newest level", "no changes", 2)
 }

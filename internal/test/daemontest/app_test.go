@@ -114,7 +114,7 @@ func (o *orders) rollBack() {
 		requireSame := o.watchProcesses("orders/redis", "orders/nginx")
 		o.release = "v1"
 		o.deleteSource()
-		o.operate("sw rollout history orders; sw rollout revert orders --to 1 --wait --timeout 3m", 0)
+		o.operate("sw rollout history orders; sw rollout revert orders --to 1 --yes --wait --timeout 3m", 0)
 		o.waitUntilAllRight()
 		requireSame()
 	})

@@ -30,7 +30,7 @@ func TestPortsMigrations(t *testing.T) {
 	s.checkFailingMigration()
 	s.checkSlowMigration()
 
-	s.sh("sw rollout revert app --to 1 --wait")
+	s.sh("sw rollout revert app --to 1 --wait --yes")
 	s.requireVersion("version 1")
 	s.sh(inPostgresExample + "sw apply app.yaml --wait")
 	s.requireVersion("version 2")
