@@ -168,7 +168,7 @@ func (l *comparer) addChangedVolumeNames() {
 		old, now := l.Running.VolumeNames[volume], l.Next.VolumeNames[volume]
 		if old != "" && now != "" && old != now && l.HasVolume(volume) {
 			l.risks.AddHarmful(VolumeName, fmt.Sprintf("the volume %s gets the name %q, but keeps the data of %q", volume, textutil.Shorten(now, 100), textutil.Shorten(old, 100)),
-				"restore its previous `name`; for other data, give the volume another key than "+volume+", and fill it with `selfware-node volumes import`")
+				"restore its previous `name`; for other data, give the volume another key than "+volume+", and fill it with `selfware-node volumes import VOLUME FILE`")
 		}
 	}
 }
