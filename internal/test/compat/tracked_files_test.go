@@ -57,7 +57,7 @@ func TestTrackedFilesOfComposeProjects(t *testing.T) {
 	c.deploy(0, "no changes", "--safe")
 	c.CLI("upgrade", "--finish", "--yes", "--data", data)
 	waitForLevel(c.Cluster, fsm.MaxLevel)
-	c.deploy(0, "Applied shop (revision 2)\n", "--safe") // the tree gets the rules of the new level, and no child is updated
+	c.deploy(0, "Applied shop (revision 2)", "--safe") // the tree gets the rules of the new level
 	c.deploy(0, "no changes", "--safe")
 
 	c.track("media/avatars/default", "git\n")

@@ -53,7 +53,7 @@ func TestImagesInANamedPool(t *testing.T) {
 	change("add", "acme", longest)
 	waitForStarts("acme", 1)
 	change("remove", "acme")
-	change("add", "acme")
+	change("add", "acme", "--yes") // it returns to its data
 	waitForStarts("acme", 2)
 	waitForStarts(longest, 1)
 	change("remove", "acme", longest)

@@ -99,6 +99,6 @@ func TestSharedVolumeFollowsTheUserOfItsWriters(t *testing.T) {
 	c.expect("volume data, and its user changes from 5001 to 5002, so the files there get that owner", "plan", filepath.Join(c.source, "shop.yaml"))
 	c.Submit(treeOf(5002), "--yes")
 	writeAs(5002)
-	c.run("rollout", "revert", "shop")
+	c.run("rollout", "revert", "shop", "--yes")
 	writeAs(5001)
 }
