@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// The statuses with which the ports of startShop answer, and that of a request which no gate accepts.
+// The statuses with which the ports of startShop answer, and the status of a request which no gate accepts.
 const (
 	fromHTTP = 200
 	fromApp  = 202

@@ -193,7 +193,8 @@ func TestNamesOfVolumesAreRecorded(t *testing.T) {
 			FetchLevel:   func() (int, error) { return step.level, nil },
 		})
 		must(t, err)
-		if running = p.Tree; running.VolumeNames["d"] != step.want {
+		running = p.Tree
+		if running.VolumeNames["d"] != step.want {
 			t.Errorf("%+v: got %v", step, running.VolumeNames)
 		}
 	}

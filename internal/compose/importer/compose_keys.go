@@ -8,12 +8,12 @@ import (
 	"github.com/selfware/selfware/internal/compose"
 )
 
-// This file has the table that says what becomes of each key of Compose. docs/reference/compose-keys.md is made from it.
+// This file has the table that says how each key of Compose is handled. docs/reference/compose-keys.md is made from it.
 //
 // A key that isolates something, selects data or runs something is honoured. If it cannot be, it is refused. Only a key whose loss
 // changes no result may get a warning, or nothing.
 
-// outcome is what becomes of a key.
+// outcome is how a key is handled.
 type outcome int
 
 const (

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// This file lists the keys of Compose. compose_keys.go says what becomes of each key.
+// This file lists the keys of Compose. compose_keys.go says how each key is handled.
 
 // keySchema describes a part of a Compose file. The path of a key leaves out lists and the names that the user chooses,
 // as in networks.aliases.

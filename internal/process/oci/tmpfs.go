@@ -11,7 +11,7 @@ import (
 )
 
 // This file mounts the scratch folders that are in memory. The node does that itself, because runc 1.1 would replace the mode of a
-// tmpfs by that of the image's folder, and because the folder may get first content.
+// tmpfs by the mode of the image's folder, and because the folder may get first content.
 
 // tmpfsPrefix begins the names of these folders in the memory folder of a bundle.
 const tmpfsPrefix = "tmpfs-"

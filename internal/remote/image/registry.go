@@ -42,7 +42,7 @@ type registryImage struct {
 // HEADs. So the manifest or the index is fetched only when its content is needed.
 type resolvedName struct {
 	repository *registryImage
-	// digest is that of top. top is nil until it has been fetched.
+	// digest is the digest of top. top is nil until it has been fetched.
 	digest v1.Hash
 	top    *manifest
 	err    error

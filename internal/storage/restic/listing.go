@@ -19,7 +19,7 @@ import (
 const (
 	// maxSnapshotArguments limits the ids on one command line.
 	maxSnapshotArguments = 1000
-	// maxStalledSnapshots limits the snapshots that a list waits for in vain. With more, the fault is that of the server.
+	// maxStalledSnapshots limits the snapshots that a list waits for in vain. With more, the server is at fault.
 	maxStalledSnapshots = 3
 	// maxNamedSnapshots limits the ids in an UnreadableError.
 	maxNamedSnapshots = 10
