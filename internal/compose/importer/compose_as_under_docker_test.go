@@ -47,31 +47,27 @@ func TestTmpfsIsInMemoryWithItsOptions(t *testing.T) {
 	}
 }
 
-func TestRunningServiceKeepsItsScratchFolder(t *testing.T) {
+func TestTmpfsOfARunningServiceMovesIntoMemoryAtLevel9(t *testing.T) {
 	const plain, owned = "tmpfs: /t", "tmpfs: '/t:uid=70'"
-	const advice = "x-selfware: {scratch: [{empty: /t, uid: 70, in_memory: true}]}"
 	var running tree.Spec
 	for _, step := range []struct {
-		keys, empty, warning string
-		restarts             bool
+		keys               string
+		level              int
+		warning            string
+		inMemory, restarts bool
 	}{
-		{plain + ", x-selfware: {scratch: /t}", "", "", true},
-		{owned, "", advice, false},
-		{plain, "", "stays on the node's disk", false},
-		{"tmpfs: [/t, /new]", "/new", "/t stays", true},
-		{plain + ", x-selfware: {scratch: [{empty: /t, uid: 70}]}", "/t", "", true},
-		{owned, "/t", advice, false},
-		{owned + ", " + advice, "/t", "", true},
-		{owned, "/t", "", false},
-		{plain + ", x-selfware: {scratch: /t}", "", "", true},
+		{plain + ", x-selfware: {scratch: /t}", 8, "", false, true},
+		{owned, 8, "stays on the node's disk", false, false},
+		{plain + ", x-selfware: {scratch: [{empty: /t, uid: 70}]}", 8, "", false, true},
+		{owned, 8, "stays on the node's disk", false, false},
+		{owned, 9, "into memory, so the service restarts", true, true},
+		{owned, 9, "", true, false},
+		{plain + ", x-selfware: {scratch: /t}", 9, "", false, true},
 	} {
-		p := convertWithRunning(t, imageCase{keys: step.keys}, running)
-		empty, warnings := "", strings.Join(p.Warnings, "\n")
-		for name := range p.Tree.Children[0].Program.Container.EmptyScratch {
-			empty += name
-		}
+		p := convertAtLevel(t, imageCase{keys: step.keys}, running, step.level)
+		inMemory, warnings := p.Tree.Children[0].Program.Container.EmptyScratch["/t"].InMemory, strings.Join(p.Warnings, "\n")
 		hasWarning := strings.Contains(warnings, step.warning) && (warnings == "") == (step.warning == "")
-		if empty != step.empty || !hasWarning || reflect.DeepEqual(p.Tree, running) == step.restarts {
+		if inMemory != step.inMemory || !hasWarning || reflect.DeepEqual(p.Tree, running) == step.restarts {
 			t.Errorf("%+v: got the warnings %q and\n%s", step, warnings, p.Text)
 		}
 		running = p.Tree
@@ -90,6 +86,7 @@ func TestValuesWithAnotherEffectThanUnderDockerAreNamed(t *testing.T) {
 		{"tmpfs: '/t:size=50%'", "", "the option size cannot be used", "tmpfs: '/t:rw,exec,nosuid'"},
 		{"tmpfs: '/t:uid=70000'", "", "the option uid cannot be used", "tmpfs: '/t:uid=65535'"},
 		{"tmpfs: '/t:huge=always'", "", "the option huge", "tmpfs: '/dev/shm:size=1g'"},
+		{"tmpfs: '/dev/shm:exec'", "", "every container has the same /dev/shm", "tmpfs: '/dev/shm:rw,nosuid,noexec,mode=1777'"},
 		{"volumes: ['./conf:/c:ro,rslave']", "", "no such setting", "volumes: ['./conf:/c:ro,rprivate']"},
 		{bind + "./none}]", "", "the folder is missing", bind + "./empty}]"},
 		{"user: ':70'", "", "Docker uses root", "user: '0:70'"},
@@ -162,7 +159,6 @@ func TestKeysWithCounterpartsAreHonoured(t *testing.T) {
 
 func TestUnchangedServiceOfAnEarlierVersionDoesNotRestart(t *testing.T) {
 	for keys, earlier := range map[string]string{
-		"tmpfs: '/t:size=1m'":                        "x-selfware: {scratch: [{empty: /t}]}",
 		"pre_start: [{command: [migrate, '$$(a)']}]": "pre_start: [{command: [migrate, '$$(a)'], entrypoint: []}]",
 		"environment: [SHOP_NONE]":                   "labels: []",
 		"volumes: ['d:/d:nocopy']":                   "volumes: ['d:/d']",

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/tree"
@@ -14,9 +15,15 @@ import (
 // convertWithRunning converts a case for a cluster that runs this tree.
 func convertWithRunning(t *testing.T, c imageCase, running tree.Spec) *composedeploy.Project {
 	t.Helper()
+	return convertAtLevel(t, c, running, release.Level)
+}
+
+func convertAtLevel(t *testing.T, c imageCase, running tree.Spec, level int) *composedeploy.Project {
+	t.Helper()
 	file := filepath.Join(writeProject(t, map[string]string{compose.ClusterFile: "name: shop"}), "compose.yaml")
 	p, err := ConvertProject(file, []byte(c.composeFile()), composedeploy.Options{
 		FetchRunning: func(string) (tree.Spec, error) { return running, nil },
+		FetchLevel:   func() (int, error) { return level, nil },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -68,11 +68,13 @@ func tmpfsModeInOctal(text string) string {
 // addTmpfs adds a scratch folder, or replaces the folder of an earlier tmpfs at the same path.
 func (st *serviceStorage) addTmpfs(t tmpfsMount) {
 	st.addScratch(t.target, t.from)
-	entry := st.scratchEntries[t.target]
-	if entry == nil || t.target == "/dev" { // the runtime mounts a tmpfs there
+	if t.target == "/dev" || t.target == "/dev/shm" {
+		st.checkOptionsOfSystemTmpfs(t)
 		return
 	}
-	if slices.ContainsFunc(listValues(st.extension().Get("scratch")), func(v *compose.Value) bool { return pathOfScratch(v) == t.target }) {
+	entry := st.scratchEntries[t.target]
+	isReplaced := slices.ContainsFunc(listValues(st.extension().Get("scratch")), func(v *compose.Value) bool { return pathOfScratch(v) == t.target })
+	if entry == nil || isReplaced {
 		return
 	}
 	access, inMemory := st.convertTmpfsOptions(t)
@@ -82,11 +84,25 @@ func (st *serviceStorage) addTmpfs(t tmpfsMount) {
 	if running == nil || !slices.Contains(running.Container.Scratch, t.target) || running.Container.EmptyScratch[t.target].InMemory {
 		return
 	}
-	st.c.warnOfKey("tmpfs", t.entry, fmt.Sprintf("%s stays on the node's disk, because the service already runs with it there; to move it into memory, "+
-		"which restarts the service, deploy once with `%s: {scratch: [%s]}`", t.target, extensionKey, entry.value))
+	if !st.p.isBelowLevel9() {
+		st.c.warnOfKey("tmpfs", t.entry, t.target+" moves from the node's disk into memory, so the service restarts")
+		return
+	}
+	st.c.warnOfKey("tmpfs", t.entry, t.target+" stays on the node's disk; finish the upgrade of the cluster and apply again, to move it into memory")
 	entry.value = onDisk + "}"
 	if _, isEmpty := running.Container.EmptyScratch[t.target]; !isEmpty {
 		entry.value = yamlQuote(t.target)
+	}
+}
+
+// checkOptionsOfSystemTmpfs refuses the options that would change a tmpfs which the runtime mounts in every container.
+func (st *serviceStorage) checkOptionsOfSystemTmpfs(t tmpfsMount) {
+	for _, option := range t.options {
+		if !matchesRegexp(harmlessTmpfsOptions, option) && !matchesRegexp(`^(rw|noexec|size=.*|mode=0?1777|[ug]id=0)$`, option) {
+			name, _, _ := strings.Cut(option, "=")
+			st.c.refuseKey("tmpfs", t.entry, fmt.Sprintf("the option %s cannot be used, because every container has the same %s; "+
+				"give the tmpfs another path", textutil.Shorten(name, maxQuoted), t.target))
+		}
 	}
 }
 
