@@ -44,6 +44,20 @@ func TestCommandsExplainNamedPools(t *testing.T) {
 	l.expect(t, "delete saas --wait --yes", 0, warning+".*instances list saas/t")
 }
 
+func TestAdditionWaitsOnlyForAnInstanceThatServes(t *testing.T) {
+	t.Parallel()
+	const file = `name: saas
+children:
+- {id: done, pool: {named: true, template: {run: "true", restart_type: transient}}}
+- {id: deaf, pool: {named: true, template: {run: sleep 99, ports: {http: %d}}}}`
+	l := startLive(t, nil)
+	l.expectWithInput(t, 0, fmt.Sprintf(file, l.Block.Port(0)), "apply -")
+	for range 2 { // the second time, the instance has finished before the command
+		l.expect(t, "instances add saas/done acme --wait", 1, "saas/done/acme \\(finished\\).*`selfware-node start saas/done/acme`")
+	}
+	l.expect(t, "instances add saas/deaf acme --wait --stable-for 1ms --timeout 2s", 1, "timed out(?s:.*)saas/deaf/acme")
+}
+
 func TestPortCommandsLookAtOneNamedInstance(t *testing.T) {
 	t.Parallel()
 	const file = `edition: 2

@@ -44,6 +44,8 @@ type awaitedChildren struct {
 	exits     *ExitCheck
 	// before has the children as they were before the command.
 	before []apitype.ChildStatus
+	// added is nil unless the command adds instances to a named pool.
+	added *addedInstances
 }
 
 // childrenProgress is the state of the awaited children at one poll.
@@ -70,6 +72,9 @@ func SendAndWait(c *cli.Context, paths []string, send cli.ActionFunc) error {
 			return err
 		}
 		a.onlyExits = a.verb == "stop" || a.verb == "remove" || a.verb == "scale" && isScaledDown(c, a.before)
+		if a.verb == "add" {
+			a.added = newAddedInstances(c.Context, cl, paths)
+		}
 		err = a.waitUntilDone()
 		return signals.ExplainInterrupt(c, err, a.name()+" continues", "`selfware-node status` shows its progress")
 	})(c)
@@ -118,6 +123,9 @@ func (a *awaitedChildren) waitUntilDone() error {
 		switch {
 		case err == nil:
 			p, unanswered = a.checkProgress(children), nil
+			if a.added != nil {
+				p = a.added.requireServing(ctx, p)
+			}
 		case isRefusedRead(err):
 			return err
 		case ctx.Err() == nil || p.all == nil:

@@ -24,7 +24,7 @@ func InstancesCommand() *cli.Command {
 			"   deploys and rollbacks keep them. A command changes all its names or none, and can safely be repeated.\n" +
 			"   If a new name would take over the data of an earlier instance, a person is asked, and a script needs --yes.",
 		Subcommands: []*cli.Command{
-			changeInstancesCommand("add", "start an instance for each name that the pool lacks", "wait until these instances are ready and stay up", (*client.Client).AddInstances, flags.Yes()),
+			changeInstancesCommand("add", "start an instance for each name that the pool lacks", "wait until these instances serve and stay up", (*client.Client).AddInstances, flags.Yes()),
 			changeInstancesCommand("remove", "stop and remove instances; their volumes are kept", "wait until these instances have exited", (*client.Client).RemoveInstances),
 			{Name: "list", Usage: "print the names, one per line", ArgsUsage: "PATH", Action: connect.WithClient(listInstances)},
 		},
