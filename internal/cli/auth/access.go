@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/internal/status/grantterms"
 )
 
 // maxLoginAddresses is how many node addresses a login token contains. There are several because a node
@@ -72,6 +73,9 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 	}
 	if _, err := access.ParseRole(c.String("role")); err != nil {
 		return exit.Usagef("cannot use --role %q: choose view, operate or admin", c.String("role"))
+	}
+	if err := grantterms.CheckTree(c.String("tree")); err != nil { // a leader of version 0.9 would accept it
+		return exit.Usagef("%v", err)
 	}
 	long, err := flags.DaysToHours(c.String("for"))
 	if err != nil {

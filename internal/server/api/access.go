@@ -124,6 +124,9 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[apity
 	if ask.Local && in.Name == "root" {
 		return nil, badRequest("cannot give the account root a role: it has all rights over a node's unix socket, and only the role view over TCP; for TCP, create a token with --print")
 	}
+	if err := grantterms.CheckTree(ask.Tree); err != nil {
+		return nil, badRequest("%v", err)
+	}
 	g := access.Grant{Name: in.Name, Role: role, Tree: ask.Tree, As: ask.As, Local: ask.Local, From: ask.From}
 	if ask.Hosts != "" {
 		g.Hosts = strings.Split(strings.ToLower(ask.Hosts), ",")

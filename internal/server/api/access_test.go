@@ -117,6 +117,15 @@ func TestNamesOfGrants(t *testing.T) {
 	}
 }
 
+func TestGrantNeedsANameThatATreeCanHave(t *testing.T) {
+	w := closedWorld(t, 1)
+	for name, want := range map[string]int{"shop-*": 400, "shop/web": 400, "shop,blog": 400, "..": 400, strings.Repeat("a", 65): 400, "not-yet.there": 200} {
+		if res := w.nodes[0].getAsRoot(t, "PUT", "/v1/access/ci", `{"role":"operate","local":true,"tree":"`+name+`"}`); res.StatusCode != want {
+			t.Errorf("%s: %d %s", name, res.StatusCode, read(t, res))
+		}
+	}
+}
+
 // twoTrees has the trees shop and secret, of which ann may see shop.
 func twoTrees(t *testing.T, g access.Grant) (*world, func(method, path, body string) (int, string)) {
 	w := closedWorld(t, 2)

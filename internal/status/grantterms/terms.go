@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // Terms are the flags of `access add`. The fields are those of apitype.Grant, so each type converts to the other.
@@ -24,6 +25,16 @@ type Terms struct {
 	From  string
 	For   string // for time.ParseDuration
 	Print bool
+}
+
+// CheckTree returns an error if no tree can have the name to which a new grant is limited. The name may be empty.
+// access.Grant.Validate does not check it, because the log may have such grants.
+func CheckTree(name string) error {
+	if name == "" || tree.ValidID(name) {
+		return nil
+	}
+	return fmt.Errorf("no tree can have the name %q: a name has 1 to 64 letters, digits, '-', '_' and '.'; "+
+		"a grant is for one whole tree and takes no pattern, so add a grant for each tree", textutil.Shorten(name, 80))
 }
 
 // UserPlaceholder stands for the value of --as in a command, where an admin must choose the user.
