@@ -54,10 +54,12 @@ func TestSettingsOfANamedPool(t *testing.T) {
 		"cannot have scope: supervisor": func(c *ChildSpec) { c.Pool.RestartPolicy.Scope = ScopeSupervisor },
 		"cannot have rebalance":         func(c *ChildSpec) { c.Rebalance = true },
 		"cannot have a schedule":        func(c *ChildSpec) { c.Job = new(Job) },
-		"cannot have publish or url":    func(c *ChildSpec) { c.Program.Ports[0].Publish = 8080 },
-		"cannot have publish or url,":   func(c *ChildSpec) { c.Sites = []Site{{}} },
-		"cannot have each":              func(c *ChildSpec) { c.Program.Ports[0].Each = true },
-		"cannot have listen":            func(c *ChildSpec) { c.Program.Ports[0].Listen = 8080 },
+		"cannot have publish":           func(c *ChildSpec) { c.Program.Ports[0].Publish = 8080 },
+		"a url without the name": func(c *ChildSpec) {
+			c.Sites = []Site{{Port: c.Program.Ports[0].Name, URLs: []string{"https://*.saas.test"}}}
+		},
+		"cannot have each":   func(c *ChildSpec) { c.Program.Ports[0].Each = true },
+		"cannot have listen": func(c *ChildSpec) { c.Program.Ports[0].Listen = 8080 },
 	} {
 		c := namedPool("tenants", Port{Name: "web", At: 8000})
 		change(&c)

@@ -166,23 +166,26 @@ func (s *survey) findOutageIn(treeName string) *finding {
 
 func (s *survey) checkCertificate(st *sitestatus.Status) {
 	c, now := st.Certificate, s.wallTime(s.now)
-	kind, severity, headline := CertificateExpiring, Watch, "the certificate of "+st.Host+" expires in "+Span(c.NotAfter.Sub(now))
+	kind, severity, headline := CertificateExpiring, Watch, "the certificate of "+c.Host+" expires in "+Span(c.NotAfter.Sub(now))
 	switch {
 	case !c.Exists() && c.Error == "" && s.v.Keys().State > 0:
-		kind, headline = CertificateMissing, st.Host+" is waiting for its certificate"
+		kind, headline = CertificateMissing, c.Host+" is waiting for its certificate"
 	case !c.Exists():
-		kind, severity, headline = CertificateMissing, Act, st.Host+" has no certificate"
+		kind, severity, headline = CertificateMissing, Act, c.Host+" has no certificate"
 	case now.After(c.NotAfter):
-		severity, headline = Act, "the certificate of "+st.Host+" has expired"
+		severity, headline = Act, "the certificate of "+c.Host+" has expired"
 	case c.ExpiresWithin(now, certificateAlarm, 12):
 		severity = Act
 	case c.Error == "" && (c.Secret == "" || !c.ExpiresWithin(now, certificateWarning, 4)):
 		return
 	case c.Secret == "":
-		headline = "the certificate of " + st.Host + " cannot be renewed, and expires in " + Span(c.NotAfter.Sub(now))
+		headline = "the certificate of " + c.Host + " cannot be renewed, and expires in " + Span(c.NotAfter.Sub(now))
 	}
 	if s.byKey[findingKey{kind, st.Host}] != nil || s.omitIfListFull(severity) {
 		return
+	}
+	if others := len(st.Pending) - 1; others > 0 {
+		headline += "; " + st.Child() + " has " + formatCount(others, "other name", "other names") + " whose order has not succeeded"
 	}
 	s.addFinding(kind, st.Host, severity, 0, func(f *finding) {
 		f.Path, f.Headline, f.Cause = st.Child(), headline, c.Error
@@ -191,8 +194,12 @@ func (s *survey) checkCertificate(st *sitestatus.Status) {
 			f.addRemedies(commandRemedy("Store a new key and certificate chain", "secret set", c.Secret))
 		case c.Error != "":
 			f.Cause += "; the next attempt is in " + Span(max(0, c.NextAttemptAt.Sub(now)))
+			if st.IsPerName && site.IsRateLimited(c.Error) {
+				secret := st.Tree() + "/tls"
+				f.addRemedies(commandRemedy("Let all names share a certificate for "+st.Host+": store it, and add `certificate: "+secret+"` to the port", "secret set", secret))
+			}
 			if advice, shouldRetry := site.AdviceAfter(c.Error); shouldRetry {
-				f.addRemedies(commandRemedy(advice+", then try again", "urls renew", st.Host))
+				f.addRemedies(commandRemedy(advice+", then try again", "urls renew", c.Host))
 			} else {
 				f.addRemedies(commandRemedy(advice, "urls"))
 			}

@@ -26,8 +26,12 @@ type URL struct {
 	Path        string       `json:"path" doc:"The child that serves it" example:"shop/web"`
 	Port        string       `json:"port" doc:"The name of the child's port"`
 	RedirectTo  string       `json:"redirect_to,omitempty"`
-	Certificate *Certificate `json:"certificate,omitempty" doc:"Absent for a URL without HTTPS"`
+	Certificate *Certificate `json:"certificate,omitempty" doc:"Absent for a URL without HTTPS. With per_name, the certificate that needs attention first"`
 	Down        bool         `json:"down,omitempty" doc:"No instance of the child is ready, so requests wait or fail"`
+
+	Names   int           `json:"names,omitempty" doc:"How many names the named pool behind the URL has"`
+	PerName bool          `json:"per_name,omitempty" doc:"Each name needs a certificate of its own"`
+	Pending []Certificate `json:"pending,omitempty" doc:"With per_name: the certificates that do not exist yet, or whose last order has failed"`
 
 	Requests int64         `json:"requests" doc:"Answers of all nodes in the last minute"`
 	Errors   int64         `json:"errors" doc:"How many of them got a 5xx status, or no answer from a program that hangs"`
@@ -36,6 +40,7 @@ type URL struct {
 
 // Certificate is the state of the certificate of a host.
 type Certificate struct {
+	Host        string    `json:"host,omitempty" doc:"The host of the URL, or of one of its names"`
 	Secret      string    `json:"secret,omitempty" doc:"The secret that has the user's own certificate"`
 	Issuer      string    `json:"issuer,omitempty" doc:"The directory URL of the CA, or private"`
 	Expires     time.Time `json:"expires,omitzero" doc:"Absent while there is no certificate"`

@@ -299,7 +299,7 @@ func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
 	a := r.findAddress(addressID)
-	lacksSite := a != nil && a.HasURL && a.Publish == 0 && !r.servesURLsOf(a.id)
+	lacksSite := a != nil && a.HasURL && a.Publish == 0 && !r.servesURLsOf(a.idInRoutes())
 	if a == nil || r.retired || a.UnhealthyWhenDrained && r.isDrained() || lacksSite {
 		r.mu.Unlock()
 		return false
@@ -309,7 +309,7 @@ func (r *relay) hasReadyProgram(addressID string) bool {
 	q := a.newQuestion(a.Protocol.Networks()[0])
 	q.Check, q.Published = true, a.Publish != 0
 	if a.HasURL && a.Publish == 0 {
-		q.Use, q.Route = proxy.OneRequest, r.findSiteRoute(func(to site.Route) bool { return to.Address == a.id })
+		q.Use, q.Route = proxy.OneRequest, r.findSiteRoute(func(to site.Route) bool { return to.Address == a.idInRoutes() })
 	}
 	changed := a.changed.nextFiring()
 	_, complete := r.backendsOf(a, q)

@@ -49,7 +49,7 @@ func (x *run) findSite(matches func(tree.Site) bool) *tree.Site {
 
 // hasURL reports whether a site has the host and the path of u, with either scheme.
 func hasURL(s tree.Site, u site.URL) bool {
-	key := u.Key()
+	_, key, _ := strings.Cut(u.String(), "://")
 	return slices.ContainsFunc(s.URLs, func(text string) bool {
 		_, rest, _ := strings.Cut(text, "://")
 		return rest == key

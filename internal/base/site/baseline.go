@@ -17,7 +17,8 @@ type Baseline struct {
 	Down []string `json:"down,omitempty"`
 }
 
-// AnsweringURL is a URL with the status of its answer. Key and Address are as in a Route.
+// AnsweringURL is a URL with the status of its answer. Key and Address are as in a Route. A Named route has an entry for each
+// of a few instances, with the address of that instance.
 type AnsweringURL struct {
 	Key     string `json:"key"`
 	Address string `json:"address"`

@@ -11,6 +11,9 @@ const (
 	NamePaused     = "the CA has paused the name"
 )
 
+// IsRateLimited reports whether the stored error of an order says that the CA has reached a limit.
+func IsRateLimited(failure string) bool { return strings.HasPrefix(failure, RateLimited+":") }
+
 // AdviceAfter says what to do about the stored error of an order, and whether to repeat the order afterwards.
 func AdviceAfter(failure string) (advice string, shouldRetry bool) {
 	switch kind, _, _ := strings.Cut(failure, ":"); kind {

@@ -174,7 +174,7 @@ type Query struct {
 
 // Probe asks a relay to send a GET request for a URL. It appears in no figures and no log.
 type Probe struct {
-	// Key is URL.Key. Instance, if set, is the only worker that may answer.
+	// Key is URL.Key. Instance, if set, is the only worker that may answer. A Named URL needs it, and takes its host from it.
 	Key, Instance string
 	// Path, if set, replaces the path of the URL. Patience is how long to wait for the answer.
 	Path     string

@@ -140,6 +140,10 @@ func (a *awaitedChildren) waitUntilDone() error {
 		case len(p.failed) > 0:
 			return a.reportFailure(p.failed)
 		case err == nil && len(p.busy) == 0 && isStable:
+			waiting.End()
+			if err := a.awaitCertificates(began); err != nil {
+				return err
+			}
 			return a.confirmAndPrint(p)
 		case len(p.busy) == 0:
 			waiting.For(fmt.Sprintf("%s to stay up for %v", console.ShortList(a.paths), a.stableFor))

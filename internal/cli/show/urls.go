@@ -26,11 +26,13 @@ func URLs(w io.Writer, all apitype.URLs, now time.Time, s Style) {
 			child = "(redirect)"
 		} else if u.Down {
 			child += " (down)"
+		} else if u.Names > 0 {
+			child += " (" + textutil.Count(u.Names, "name", "names") + ")"
 		}
 		if u.Requests > 0 {
 			errorShare, latency = sitestatus.FormatShare(site.Counts{Requests: u.Requests, Errors: u.Errors}), sitestatus.FormatLatency(u.P95)
 		}
-		t.addRow(textCell(u.Link), textCell(child), numberCell(int(u.Requests)), cellOrDash(errorShare), cellOrDash(latency), cellOrDash(describeCertificate(u.Certificate, now)))
+		t.addRow(textCell(u.Link), textCell(child), numberCell(int(u.Requests)), cellOrDash(errorShare), cellOrDash(latency), cellOrDash(describeCertificatesOf(&u, now)))
 	}
 	if len(all.URLs) == 0 {
 		fmt.Fprintln(w, "no URLs yet: to give a child one, add `url: https://shop.example.com` to one of its ports in the tree file")
@@ -43,6 +45,19 @@ func URLs(w io.Writer, all apitype.URLs, now time.Time, s Style) {
 	if flags := formatSettings(&all.Settings); flags != "" {
 		fmt.Fprintf(w, "\nSettings: %s\n", Clean(flags))
 	}
+}
+
+// describeCertificatesOf describes the certificate of a URL, or sums up the certificates of its names.
+func describeCertificatesOf(u *apitype.URL, now time.Time) string {
+	switch {
+	case !u.PerName:
+		return describeCertificate(u.Certificate, now)
+	case len(u.Pending) > 0:
+		return fmt.Sprintf("one for each name, %d pending", len(u.Pending))
+	case u.Certificate == nil:
+		return "one for each name"
+	}
+	return "one for each name; the oldest: " + describeCertificate(u.Certificate, now)
 }
 
 func describeCertificate(c *apitype.Certificate, now time.Time) string {
@@ -69,22 +84,31 @@ func describeCertificateFaults(urls []apitype.URL, now time.Time) (all []string)
 			continue
 		}
 		seen[host] = true
-		state := host + " has no certificate"
-		if !c.Expires.IsZero() {
-			state = "the certificate of " + host + " was not renewed"
-		}
-		advice, shouldRetry := site.AdviceAfter(c.Error)
-		advice += ". The next attempt is in " + view.Span(max(0, c.NextAttempt.Sub(now)))
-		if shouldRetry {
-			advice += "; `" + cmdline.Format("urls renew", host) + "` tries now"
-		}
-		advice += "."
-		if c.Secret != "" {
-			advice = "Store a key and its certificate chain with `" + cmdline.Format("secret set", c.Secret) + "`."
-		}
-		all = append(all, Clean(state+": "+c.Error)+"\n"+Clean(advice))
+		all = append(all, CertificateFault(&u, c, now))
 	}
 	return all
+}
+
+// CertificateFault returns two lines about a certificate of a URL whose last order has failed: why, and what to do.
+func CertificateFault(u *apitype.URL, c *apitype.Certificate, now time.Time) string {
+	parsed, _ := site.ParseURL(u.URL)
+	host := cmp.Or(c.Host, parsed.Host) // a node of version 0.9 sends no host
+	state := host + " has no certificate"
+	if !c.Expires.IsZero() {
+		state = "the certificate of " + host + " was not renewed"
+	}
+	advice, shouldRetry := site.AdviceAfter(c.Error)
+	advice += ". The next attempt is in " + view.Span(max(0, c.NextAttempt.Sub(now)))
+	if shouldRetry {
+		advice += "; `" + cmdline.Format("urls renew", host) + "` tries now"
+	}
+	advice += "."
+	if c.Secret != "" {
+		advice = "Store a key and its certificate chain with `" + cmdline.Format("secret set", c.Secret) + "`."
+	} else if u.PerName && site.IsRateLimited(c.Error) {
+		advice += " To serve all names now, " + sitestatus.AdviseWildcard(u.Path, parsed.Host) + "."
+	}
+	return Clean(state+": "+c.Error) + "\n" + Clean(advice)
 }
 
 // formatSettings returns the settings as the flags of `urls set`.

@@ -26,6 +26,9 @@ func ShouldAskAgain(reply site.Reply) bool {
 
 // findStatusBefore returns the status with which the answers for a route are compared, or 0 if there is none.
 func findStatusBefore(b *site.Baseline, r *site.Route) (status int) {
+	if r.Named {
+		return findStatusOfName(b, r, "")
+	}
 	for _, was := range b.URLs {
 		if was.Key == r.Key() {
 			return was.Status
@@ -41,10 +44,11 @@ func findStatusBefore(b *site.Baseline, r *site.Route) (status int) {
 func SummarizePages(workers []Worker, routes []site.Route, reports map[string]*site.Report) (all []site.PageBaseline) {
 	sums := make(map[site.PageBaseline]site.PageTraffic)
 	var urls []site.Traffic
+	byRun := indexWorkers(workers)
 	for _, node := range slices.Sorted(maps.Keys(reports)) {
 		urls = append(urls, reports[node].URLs...)
 		for _, r := range reports[node].Runs {
-			w := findWorker(workers, r.Run)
+			w := byRun[r.Run]
 			if w == nil {
 				continue
 			}
@@ -86,9 +90,10 @@ func summarizeChildren(routes []site.Route, urls []site.Traffic) (all []site.Pag
 	return all
 }
 
-func findWorker(workers []Worker, run site.Run) *Worker {
-	if i := slices.IndexFunc(workers, func(w Worker) bool { return w.Run == run }); i >= 0 {
-		return &workers[i]
+func indexWorkers(workers []Worker) map[site.Run]*Worker {
+	byRun := make(map[site.Run]*Worker, len(workers))
+	for i := range workers {
+		byRun[workers[i].Run] = &workers[i]
 	}
-	return nil
+	return byRun
 }

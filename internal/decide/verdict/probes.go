@@ -57,6 +57,8 @@ type target struct {
 	failedInRow, goodInRow   int
 	peerHasFailed, hasWorked bool
 	fault                    site.Fault
+	// namedRoute is set if the page is the URL of a named pool.
+	namedRoute *site.Route
 }
 
 type probesKey struct{ child, url, path string }
@@ -72,12 +74,15 @@ func (t *trial) addTarget(key, path string, statusBefore int) {
 	t.targets = append(t.targets, &target{Probe: probe, statusBefore: statusBefore})
 }
 
-// addSlowPage makes the trial request a page that used to be quick.
-func (t *trial) addSlowPage(page sample) {
+// addSlowPage makes the trial request a page that used to be quick. instance is set if a named instance was slow.
+func (t *trial) addSlowPage(page sample, instance string) {
 	pages := slices.DeleteFunc(slices.Clone(t.targets), func(g *target) bool { return g.Path == "" })
 	isKnown := slices.ContainsFunc(pages, func(g *target) bool { return g.Key == page.key && g.Path == page.path })
 	if len(t.targets) > 0 && len(pages) < maxSlowPages && !isKnown && page.path != "" && page.path != "/" {
 		t.addTarget(page.key, page.path, statusNotFound)
+		if instance != "" && t.isBehind {
+			t.targets[len(t.targets)-1].Instance = instance
+		}
 	}
 }
 
@@ -94,8 +99,8 @@ func (u *Update) AddReply(r Request, reply site.Reply) {
 		}
 	}
 	// A visitor's page is requested without its query and cookies, so a quick error proves nothing.
-	hasFailed := reply.IsWorseThan(g.statusBefore) && (g.Path == "" || reply.Took >= site.SlowTime)
-	if !reply.IsEvidence() || hasFailed && u.hasOtherCause(t) && !g.needsGoodAnswer() || !slices.Contains(u.trials, t) {
+	hasFailed := reply.IsWorseThan(u.statusBeforeFor(&r)) && (g.Path == "" || reply.Took >= site.SlowTime)
+	if !reply.IsEvidence() || hasFailed && u.hasOtherCause(t) && !g.needsGoodAnswer() || u.trialsByRun[t.Run] != t {
 		return
 	}
 	one, paired := site.CountOne(hasFailed), u.pairedProbesOf(t, g)
@@ -218,16 +223,10 @@ func (u *Update) forgetFailedProbes() {
 // countOldBackends counts the instances that still run the previous revision beside a worker behind a site. hasPassed is true
 // if another instance has passed its trial.
 func (u *Update) countOldBackends(t *trial) (old int, hasPassed bool) {
-	for _, w := range u.state.Workers {
-		switch {
-		case !t.isBehind || w.Child != t.Child || w.Run == t.Run:
-		case w.Turn == tree.TurnWaits:
-			old++
-		case w.Turn == "":
-			hasPassed = true
-		}
+	if !t.isBehind {
+		return 0, false
 	}
-	return old, hasPassed
+	return len(u.peers[peersKey{t.Child, tree.TurnWaits}]), len(u.peers[peersKey{t.Child, ""}]) > 0
 }
 
 // withoutTolerated returns the counts without the errors that max_errors allows.

@@ -66,12 +66,24 @@ type Update struct {
 	state    State
 	now      time.Duration
 	trials   []*trial
+	// trialsByRun, workers, peers and failingNames are computed from the state at each look.
+	trialsByRun  map[site.Run]*trial
+	workers      map[site.Run]*Worker
+	peers        map[peersKey][]Worker
+	failingNames map[string]bool
+
 	counters counters
 	visits   map[visitsKey]*visits
 	probes   map[probesKey]*pairedProbes
 	// nextProbe has the earliest time at which a request may be repeated. The trials of workers behind a site share it.
 	nextProbe map[site.Probe]time.Duration
 	queued    []Request
+}
+
+// peersKey names the instances of a child that have the same turn.
+type peersKey struct {
+	child string
+	turn  tree.Turn
 }
 
 type trial struct {
@@ -83,7 +95,8 @@ type trial struct {
 	// isBehind is true if the worker has no URL of its own, and is judged by all URLs of its tree.
 	isBehind bool
 	targets  []*target
-	answers  int64
+	// answers counts the good answers, and errors the failed requests of the worker's own visitors.
+	answers, errors int64
 }
 
 // finding is what one piece of evidence says about a trial. The zero value lets the worker pass.
@@ -111,14 +124,18 @@ func (u *Update) Look(now time.Duration, state State, reports map[string]*site.R
 		u.forgetFailedProbes()
 	}
 	u.now, u.state = now, state
+	u.indexState()
 	u.updateTrials()
 	u.addVisits(u.counters.addReports(reports), previousLook)
+	var blamed *trial
 	for _, t := range u.trials {
 		found := u.judgeProbes(t)
 		found.addFinding(u.judgeVisits(t))
 		switch {
 		case found.failure != nil:
-			do.Failure = cmp.Or(do.Failure, found.failure)
+			if blamed == nil || t.errors > blamed.errors { // the trials of a child share its visitors' errors
+				blamed, do.Failure = t, found.failure
+			}
 		case !t.IsAwaited || now < t.passAt:
 		case len(t.targets) == 0, !found.lacksAnswers && (!found.isInDoubt || now >= t.doubtEnd):
 			do.Passes = append(do.Passes, tree.PassUpdate{Ref: t.workerRef(), Answers: int(t.answers)})
@@ -129,16 +146,26 @@ func (u *Update) Look(now time.Duration, state State, reports map[string]*site.R
 	return do
 }
 
-func (u *Update) updateTrials() {
-	previous := u.trials
-	u.trials = nil
-	for _, in := range u.state.Trials {
-		if i := slices.IndexFunc(previous, func(t *trial) bool { return t.Run == in.Run && t.Since == in.Since }); i >= 0 {
-			previous[i].IsAwaited = in.IsAwaited
-			u.trials = append(u.trials, previous[i])
-		} else {
-			u.trials = append(u.trials, u.beginTrial(in))
+func (u *Update) indexState() {
+	u.workers, u.peers = indexWorkers(u.state.Workers), make(map[peersKey][]Worker)
+	u.failingNames = listFailingNames(u.baseline, u.state.Routes)
+	for _, w := range u.state.Workers {
+		if key := (peersKey{w.Child, w.Turn}); !u.failingNames[w.Path] {
+			u.peers[key] = append(u.peers[key], w)
 		}
+	}
+}
+
+func (u *Update) updateTrials() {
+	previous := u.trialsByRun
+	u.trials, u.trialsByRun = nil, make(map[site.Run]*trial)
+	for _, in := range u.state.Trials {
+		t := previous[in.Run]
+		if t == nil || t.Since != in.Since {
+			t = u.beginTrial(in)
+		}
+		t.IsAwaited = in.IsAwaited
+		u.trials, u.trialsByRun[in.Run] = append(u.trials, t), t
 	}
 }
 
@@ -153,7 +180,11 @@ func (u *Update) beginTrial(in Trial) *trial {
 	t.passAt = min(t.passAt, t.doubtEnd)
 	t.isBehind = !slices.ContainsFunc(u.state.Routes, func(r site.Route) bool { return r.Child() == in.Child })
 	for _, r := range u.state.Routes {
-		if status := findStatusBefore(u.baseline, &r); status != 0 && t.isJudgedBy(r.Child()) {
+		switch status := findStatusBefore(u.baseline, &r); {
+		case status == 0 || !t.isJudgedBy(r.Child()):
+		case r.Named:
+			u.addTargetOfName(t, r)
+		default:
 			t.addTarget(r.Key(), "", status)
 		}
 	}
@@ -184,12 +215,7 @@ func (t *trial) failWith(fault site.Fault, url string, updated, reference site.C
 // findPeers returns the other instances that wait for their update, or else those that have passed their trial.
 func (u *Update) findPeers(t *trial) (peers []Worker, areOld bool) {
 	for _, turn := range []tree.Turn{tree.TurnWaits, ""} {
-		for _, w := range u.state.Workers {
-			if w.Child == t.Child && w.Turn == turn && !t.isBehind {
-				peers = append(peers, w)
-			}
-		}
-		if len(peers) > 0 {
+		if peers := u.peers[peersKey{t.Child, turn}]; len(peers) > 0 && !t.isBehind {
 			return peers, turn == tree.TurnWaits
 		}
 	}

@@ -75,9 +75,12 @@ func (v *visits) comparisonOf(page site.Page) *comparison {
 // addVisits adds the answers since the time from to the evidence about each child that has a trial.
 func (u *Update) addVisits(all []growth, from time.Duration) {
 	for _, grown := range all {
-		w := findWorker(u.state.Workers, grown.run)
-		if w == nil {
+		w := u.workers[grown.run]
+		if w == nil || u.failingNames[w.Path] || grown.total.Requests == 0 && len(grown.pages) == 0 {
 			continue
+		}
+		if t := u.trialsByRun[w.Run]; t != nil {
+			t.errors += grown.total.Errors
 		}
 		isWarmingUp := func(t *trial) bool { return from < t.warmAt && (t.isBehind || t.Run == w.Run) }
 		isWarm, counted := !slices.ContainsFunc(u.trials, isWarmingUp), make(map[string]bool)
@@ -104,7 +107,11 @@ func (u *Update) noteSlowPages(t *trial, w *Worker, grown growth) {
 		}
 		isNew := !slices.ContainsFunc(u.baseline.Pages, func(b site.PageBaseline) bool { return b.Page == p.Page })
 		if u.visitsOf(t, w.Child).comparisonOf(p.Page).wasQuick || isNew && hasOldPeers {
-			t.addSlowPage(u.counters.samples[p.Page])
+			instance := ""
+			if u.isNamedPool(w.Child) {
+				instance = w.Path
+			}
+			t.addSlowPage(u.counters.samples[p.Page], instance)
 		}
 	}
 }
@@ -207,7 +214,8 @@ func (u *Update) judgePage(t *trial, r *site.Route, v *visits, page site.Page) f
 		if isClear && !alwaysFails && !c.wasClear { // an outage of all instances may have begun long after a first stray error
 			c.wasClear, c.concurrent = true, site.Counts{}
 		}
-		isClear = isClear && c.concurrent.Requests >= minPeerAnswers && (c.concurrent.Errors == 0 || c.isBeyondChance(t, c.concurrent))
+		// The other names of a pool may have no visitors at all, while replicas share theirs.
+		isClear = isClear && (c.concurrent.Requests >= minPeerAnswers || r.Named && c.reference.Requests > 0) && (c.concurrent.Errors == 0 || c.isBeyondChance(t, c.concurrent))
 	case c.reference.Requests == 0:
 		// Nobody has requested the page before. It counts only if it spoils a site that worked.
 		total, status := v.pages[site.AllPages], findStatusBefore(u.baseline, r)

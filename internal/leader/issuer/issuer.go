@@ -70,6 +70,8 @@ type clusterState struct {
 	stateKey uint64
 	hosts    []string              // that need a certificate from the cluster, sorted
 	secrets  map[string]fsm.Sealed // the users' own certificates
+	// hostsOfNames is fsm.View.HostsOfNames. Its values are among the hosts, and its keys are not.
+	hostsOfNames map[string][]string
 }
 
 // Run keeps the certificates current until ctx ends.
@@ -105,10 +107,12 @@ func (is *issuer) wakeAt(at time.Time) {
 func (is *issuer) readState() (s clusterState) {
 	s.secrets = make(map[string]fsm.Sealed)
 	is.Cluster.Machine().View(func(v fsm.View) {
-		s.Sites, s.stateKey = v.Sites(), v.Keys().State
+		s.Sites, s.stateKey, s.hostsOfNames = v.Sites(), v.Keys().State, v.HostsOfNames()
 		for _, name := range site.CertificateNames(v.Routes()) {
 			if site.IsSecret(name) {
 				s.secrets[name], _ = v.Secret(name)
+			} else if hosts, isPerName := s.hostsOfNames[name]; isPerName {
+				s.hosts = append(s.hosts, hosts...)
 			} else {
 				s.hosts = append(s.hosts, name)
 			}
@@ -155,6 +159,11 @@ func (is *issuer) submitChange(ctx context.Context, change fsm.SitesChange) erro
 // provideKeys creates the account or the private CA if a host needs it, and reports whether it has changed the state.
 func (is *issuer) provideKeys(ctx context.Context, s *clusterState, now time.Time) (hasChanged bool, err error) {
 	private := slices.DeleteFunc(slices.Clone(s.hosts), func(host string) bool { return s.Settings.IssuerFor(host, is.OnLoopback) != site.PrivateCA })
+	for i, host := range private { // one permission covers all names, so that no sign-up changes the CA
+		if _, isOfName := s.hostsOfNames[site.WildcardOf(host)]; isOfName {
+			private[i] = site.WildcardOf(host)
+		}
+	}
 	var change fsm.SitesChange
 	switch {
 	case len(private) < len(s.hosts) && s.Account.Private.Key != s.stateKey:
@@ -245,7 +254,7 @@ func (is *issuer) removeUnused(ctx context.Context, s *clusterState, now time.Ti
 	for i := range s.Certificates {
 		c := &s.Certificates[i]
 		_, isHost := slices.BinarySearch(s.hosts, c.Host)
-		if _, isSecret := s.secrets[c.Host]; isHost || isSecret || is.busy[c.Host] {
+		if _, isSecret := s.secrets[c.Host]; isHost || isSecret || is.busy[c.Host] || s.standsInForNames(c, now) {
 			continue
 		}
 		if !isExpendable(c, now) && kept < site.MaxHosts {
@@ -255,6 +264,12 @@ func (is *issuer) removeUnused(ctx context.Context, s *clusterState, now time.Ti
 		}
 	}
 	return nil
+}
+
+// standsInForNames reports whether c is an earlier wildcard certificate, which serves the names that do not have their own yet.
+func (s *clusterState) standsInForNames(c *fsm.Certificate, now time.Time) bool {
+	lacksOwn := func(host string) bool { return len(s.Certificate(host).Pair.Data) == 0 }
+	return len(c.Pair.Data) > 0 && now.Unix() < c.NotAfter && slices.ContainsFunc(s.hostsOfNames[c.Host], lacksOwn)
 }
 
 // updateCertificate changes the stored certificate of a host, even if an operator changes it at the same time.

@@ -3,6 +3,7 @@ package judge
 import (
 	"context"
 	"maps"
+	"path"
 	"slices"
 	"sync"
 
@@ -15,8 +16,12 @@ import (
 
 // This file measures sites before their update.
 
-// maxProbedURLs limits the URLs of a tree that the cluster requests.
-const maxProbedURLs = 32
+const (
+	// maxProbedURLs limits the URLs of a tree that the cluster requests.
+	maxProbedURLs = 32
+	// maxProbedNames limits the instances of named pools that get such a request. Each pool has at least one.
+	maxProbedNames = 64
+)
 
 // MeasureBaselines measures the sites of trees that are about to be updated to these specs, which are by name. The result is
 // for fsm.Command.Baselines.
@@ -56,27 +61,57 @@ func (j *Judge) measureBaseline(ctx context.Context, state *treeState) *site.Bas
 		return state.stored
 	}
 	b := &site.Baseline{Tree: state.name, Down: state.listDownChildren()}
-	replies := make([]site.Reply, min(len(state.Routes), maxProbedURLs))
+	probed := state.listProbedURLs()
+	replies := make([]site.Reply, len(probed))
 	var probing sync.WaitGroup
-	for i := range replies {
-		if r := state.Routes[i]; !slices.Contains(b.Down, r.Child()) {
-			probing.Go(func() { replies[i] = j.probeBeforeUpdate(ctx, r.Key()) })
-		}
+	for i, u := range probed {
+		probing.Go(func() { replies[i] = j.probeBeforeUpdate(ctx, u.Key, u.instance) })
 	}
-	b.Pages = verdict.SummarizePages(state.Workers, state.allRoutes, j.relays.Traffic(ctx, state.name))
+	reports := j.relays.Traffic(ctx, state.name)
+	b.Pages = verdict.SummarizePages(state.Workers, state.allRoutes, reports)
 	probing.Wait()
 	for i, reply := range replies {
-		if r := state.Routes[i]; reply.Status != 0 && reply.IsEvidence() {
-			b.URLs = append(b.URLs, site.AnsweringURL{Key: r.Key(), Address: r.Address, Status: reply.Status})
+		if u := probed[i]; reply.Status != 0 && reply.IsEvidence() {
+			b.URLs = append(b.URLs, site.AnsweringURL{Key: u.Key, Address: u.Address, Status: reply.Status})
 		}
 	}
+	b.URLs = verdict.AddFailingNames(b.URLs, state.State, reports)
 	return b
 }
 
-func (j *Judge) probeBeforeUpdate(ctx context.Context, key string) site.Reply {
+// probedURL is a URL that the cluster requests before an update. instance is set for the URL of a named pool.
+type probedURL struct {
+	site.AnsweringURL
+	instance string
+}
+
+// listProbedURLs returns the first URL of each port that serves. The instances of a named pool have different data, so their
+// answers may differ, and the first few of them are asked.
+func (s *treeState) listProbedURLs() (all []probedURL) {
+	names := 0
+	for _, r := range s.Routes[:min(len(s.Routes), maxProbedURLs)] {
+		if _, isDown := s.down[r.Child()]; isDown {
+			continue
+		}
+		if !r.Named {
+			all = append(all, probedURL{Key: r.Key(), Address: r.Address})
+			continue
+		}
+		left := max(1, maxProbedNames-names)
+		for _, w := range s.Workers {
+			if w.Child == r.Child() && left > 0 {
+				all = append(all, probedURL{Key: r.Key(), Address: r.AddressFor(path.Base(w.Path)), instance: w.Path})
+				left, names = left-1, names+1
+			}
+		}
+	}
+	return all
+}
+
+func (j *Judge) probeBeforeUpdate(ctx context.Context, key, instance string) site.Reply {
 	ctx, cancel := context.WithTimeout(ctx, verdict.BaselinePatience)
 	defer cancel()
-	probe := site.Probe{Key: key, Patience: verdict.BaselinePatience}
+	probe := site.Probe{Key: key, Instance: instance, Patience: verdict.BaselinePatience}
 	reply := j.relays.Probe(ctx, probe)
 	if verdict.ShouldAskAgain(reply) {
 		wait.Sleep(ctx, verdict.ProbeInterval)

@@ -13,6 +13,12 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
+// A wave of a named pool can have thousands of trials at once.
+const (
+	maxParallelProbes = 256
+	maxParallelPasses = 64
+)
+
 // Cluster is the part of *cluster.Node that a Judge uses.
 type Cluster interface {
 	Leads() bool
@@ -43,6 +49,8 @@ type Judge struct {
 type update struct {
 	version  treeVersion
 	baseline *site.Baseline
+	// probeSlots has a value for each request that is in progress.
+	probeSlots chan struct{}
 
 	mu       sync.Mutex
 	evidence *verdict.Update // nil before the first trial
@@ -77,7 +85,7 @@ func (j *Judge) lookAtUpdates(ctx context.Context) (hasTrials bool) {
 	for _, state := range j.readUpdatingTrees() {
 		u := previous[state.name]
 		if u == nil || u.version != state.version {
-			u = &update{version: state.version, baseline: state.stored}
+			u = &update{version: state.version, baseline: state.stored, probeSlots: make(chan struct{}, maxParallelProbes)}
 		}
 		j.updates[state.name] = u
 		if len(state.Trials) > 0 {
@@ -121,7 +129,9 @@ func (j *Judge) lookAtTrials(ctx context.Context, u *update, state *treeState) {
 	u.mu.Unlock()
 	for _, request := range do.Requests {
 		j.probing.Go(func() {
+			u.probeSlots <- struct{}{}
 			reply := j.relays.Probe(ctx, request.Probe)
+			<-u.probeSlots
 			u.mu.Lock()
 			defer u.mu.Unlock()
 			u.evidence.AddReply(request, reply)
@@ -132,8 +142,12 @@ func (j *Judge) lookAtTrials(ctx context.Context, u *update, state *treeState) {
 		j.submitVerdict(ctx, &fsm.SitesChange{Fail: do.Failure})
 		return
 	}
-	for _, pass := range do.Passes {
-		j.submitVerdict(ctx, &fsm.SitesChange{Pass: &pass})
+	for passes := range slices.Chunk(do.Passes, maxParallelPasses) {
+		var submitting sync.WaitGroup
+		for _, pass := range passes {
+			submitting.Go(func() { j.submitVerdict(ctx, &fsm.SitesChange{Pass: &pass}) })
+		}
+		submitting.Wait()
 	}
 }
 

@@ -56,12 +56,14 @@ func readTree(t *core.Tree, now time.Duration) *treeState {
 			state.down[w.Child] = st.Phase == tree.PhaseStopped || st.Phase == tree.PhaseFailed || st.Phase == tree.PhaseFinished || st.Turn == tree.TurnWaits || awaited != ""
 		}
 	})
-	for _, w := range state.Workers {
+	indexes := make(map[string]int, len(state.Workers))
+	for i, w := range state.Workers {
 		delete(state.down, w.Child)
+		indexes[w.Path] = i
 	}
 	t.EachTrial(func(worker tree.Ref, since time.Duration, policy tree.UpdatePolicy) {
-		i := slices.IndexFunc(state.Workers, func(w verdict.Worker) bool { return w.Path == worker.Path })
-		if i < 0 || policy.MaxErrors == tree.NoErrorLimit {
+		i, serves := indexes[worker.Path]
+		if !serves || policy.MaxErrors == tree.NoErrorLimit {
 			return
 		}
 		servesSince, deadline, isAwaited := t.AnswerTimes(worker.Path)

@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"cmp"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -10,6 +11,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -28,16 +30,42 @@ type certificate struct {
 	parse func() (tls.Certificate, error)
 }
 
+// certifiedHost is the host that a client has asked for, as far as certificates are concerned. It is zero for an unknown host.
+type certifiedHost struct {
+	// name is the host for which the certificate is issued, which may be a wildcard.
+	name        string
+	certificate *certificate // nil if it has none
+	// isAutomatic and isPerName are as in host.
+	isAutomatic, isPerName bool
+}
+
+// findCertifiedHost returns the certifiedHost for the host name of a request. h has the routes of that name, and may be nil.
+func (s *Server) findCertifiedHost(sites *siteTable, h *host, name string) certifiedHost {
+	if h == nil {
+		return certifiedHost{}
+	}
+	if !h.isPerName {
+		return certifiedHost{name: h.routes[0].Host, certificate: h.certificate, isAutomatic: h.isAutomatic}
+	}
+	hasName := func(r *route) bool {
+		return r.Secure && s.gates.LookUpName(r.Child(), site.NameInHost(name)) != NameUnknown
+	}
+	if !slices.ContainsFunc(h.routes, hasName) {
+		return certifiedHost{certificate: h.certificate, isPerName: true}
+	}
+	return certifiedHost{name: name, certificate: cmp.Or(sites.certificates[name], h.certificate), isAutomatic: true, isPerName: true}
+}
+
 // chooseCertificate is tls.Config.GetCertificate.
 func (s *Server) chooseCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 	name, _ := site.HostOfRequest(hello.ServerName)
 	sites := s.sites.Load()
-	h := sites.findHost(name)
+	h := s.findCertifiedHost(sites, sites.findHost(name), name)
 	s.visits.recordVisit(h)
 	if c := h.loadCertificate(); c != nil {
 		return c, nil
 	}
-	if name == "" || net.ParseIP(hello.ServerName) != nil || sites.awaitsChallenge(h) {
+	if name == "" || net.ParseIP(hello.ServerName) != nil || h.isPerName || sites.awaitsChallenge(h) {
 		return placeholderCertificate()
 	}
 	return nil, nil
@@ -58,15 +86,15 @@ var placeholderCertificate = sync.OnceValues(func() (*tls.Certificate, error) {
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, err
 })
 
-// awaitsChallenge reports whether a host waits for its first certificate from an ACME server. h may be nil.
-func (t *siteTable) awaitsChallenge(h *host) bool {
-	isWaiting := h != nil && h.isAutomatic && h.certificate == nil
-	return isWaiting && t.thumbprint != "" && t.settings.IssuerFor(h.routes[0].Host, false) != site.PrivateCA
+// awaitsChallenge reports whether a host waits for its first certificate from an ACME server.
+func (t *siteTable) awaitsChallenge(h certifiedHost) bool {
+	isWaiting := h.isAutomatic && h.certificate == nil
+	return isWaiting && t.thumbprint != "" && t.settings.IssuerFor(h.name, false) != site.PrivateCA
 }
 
-// loadCertificate returns the host's certificate, or nil. h may be nil.
-func (h *host) loadCertificate() *tls.Certificate {
-	if h == nil || h.certificate == nil {
+// loadCertificate returns the host's certificate, or nil.
+func (h certifiedHost) loadCertificate() *tls.Certificate {
+	if h.certificate == nil {
 		return nil
 	}
 	parsed, err := h.certificate.parse()
@@ -77,14 +105,14 @@ func (h *host) loadCertificate() *tls.Certificate {
 }
 
 // serveChallenge answers a request that is a challenge for the proxy, or whose handshake has succeeded only for the sake of
-// challenges. It reports whether it has answered. h may be nil.
-func (s *Server) serveChallenge(w http.ResponseWriter, r *http.Request, sites *siteTable, h *host) bool {
-	if token, found := strings.CutPrefix(r.URL.Path, challengePrefix); found && h != nil && h.isAutomatic {
+// challenges. It reports whether it has answered.
+func (s *Server) serveChallenge(w http.ResponseWriter, r *http.Request, sites *siteTable, h certifiedHost) bool {
+	if token, found := strings.CutPrefix(r.URL.Path, challengePrefix); found && h.isAutomatic {
 		answerChallenge(w, token, sites.thumbprint)
 		return true
 	}
 	s.visits.recordVisit(h)
-	if r.TLS == nil || !sites.awaitsChallenge(h) || !strings.EqualFold(r.TLS.ServerName, h.routes[0].Host) {
+	if r.TLS == nil || !sites.awaitsChallenge(h) || !strings.EqualFold(r.TLS.ServerName, h.name) {
 		return false
 	}
 	w.Header().Set("Connection", "close") // the next handshake may find the certificate

@@ -78,9 +78,9 @@ func (c *clientConn) readProxyHeader(sites *siteTable) error {
 }
 
 // beginRequest makes the connection count for the site of its latest request.
-func (c *clientConn) beginRequest(to *route) {
+func (c *clientConn) beginRequest(addressID string) {
 	c.requests.Add(1)
-	c.limits.setHolder(&c.place, share.Holder{Site: to.Address, Client: c.client})
+	c.limits.setHolder(&c.place, share.Holder{Site: addressID, Client: c.client})
 }
 
 func (c *clientConn) endRequest() {

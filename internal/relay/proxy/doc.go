@@ -5,6 +5,7 @@
 //
 //   - A request reaches only the port of the route that matches its host and path. An exact host wins over a wildcard,
 //     even if none of its paths matches.
+//   - A request for the URL of a named pool reaches only the instance whose name is the first label of its host (P46).
 //   - A GET or HEAD without a body may use a connection again. It is repeated once after an error, and once after a 404 during
 //     an update. Every other request gets a new connection and is sent once (P31).
 //   - Only the proxy closes a connection that it keeps for later requests. A gate that wants it closed says so and waits, so

@@ -30,6 +30,9 @@ type exchange struct {
 	route  *route
 	page   visitedPage
 	began  time.Time
+	// name is the first label of the host if the route is Named, and nameState says whether the pool has it.
+	name      string
+	nameState NameState
 	// peer is the other end of the connection. client differs from it if peer is a trusted proxy.
 	peer, client netip.Addr
 	isTrusted    bool
@@ -140,7 +143,7 @@ func (x *exchange) prepareEarlyAnswer() {
 
 // recordStatus counts the answer when it begins, so that a long download does not count as slow.
 func (x *exchange) recordStatus(status int) {
-	if x.status == 0 && x.route != nil {
+	if x.status == 0 && x.route != nil && x.nameState != NameStopped { // a stopped instance is no fault of the whole pool
 		x.server.traffic.addAnswer(x, status)
 	}
 	x.status = status

@@ -46,7 +46,8 @@ func (l *requestLog) addRequest(x *exchange, r *http.Request) {
 	if x.notFoundOn != "" {
 		l.addLine(x, r, x.notFoundOn, http.StatusNotFound, 0)
 	}
-	l.addLine(x, r, cmp.Or(x.run.Path, x.route.Child()), x.status, x.bytes)
+	child, _, _ := strings.Cut(x.route.AddressFor(x.name), ":")
+	l.addLine(x, r, cmp.Or(x.run.Path, child), x.status, x.bytes)
 }
 
 func (l *requestLog) addLine(x *exchange, r *http.Request, child string, status int, bytes int64) {

@@ -20,6 +20,8 @@ const (
 	recentStep  = site.RecentTime / recentSteps
 	// The counts of a run are dropped when it has not answered for runMemory.
 	runMemory = 10 * time.Minute
+	// maxRuns limits the runs with counts, because a named pool can have many more.
+	maxRuns = 2048
 )
 
 // trafficRecorder counts answers. The zero value is ready to use.
@@ -27,6 +29,8 @@ type trafficRecorder struct {
 	mu   sync.Mutex
 	urls map[string]*urlTraffic // by site.URL.Key
 	runs map[site.Run]*runTraffic
+	// droppedAt is when dropQuietRuns last ran.
+	droppedAt time.Time
 }
 
 type urlTraffic struct {
@@ -85,12 +89,27 @@ func (t *trafficRecorder) getOrAddRun(run site.Run, now time.Time) *runTraffic {
 	}
 	r := t.runs[run]
 	if r == nil {
-		maps.DeleteFunc(t.runs, func(_ site.Run, r *runTraffic) bool { return now.Sub(r.last) > runMemory })
+		if len(t.runs) >= maxRuns || now.Sub(t.droppedAt) > time.Second {
+			t.dropQuietRuns(now)
+		}
 		r = &runTraffic{pages: make(pageTable)}
 		t.runs[run] = r
 	}
 	r.last = now
 	return r
+}
+
+// dropQuietRuns drops the counts that are older than runMemory. If the table is still full, it drops the oldest quarter.
+func (t *trafficRecorder) dropQuietRuns(now time.Time) {
+	t.droppedAt = now
+	maps.DeleteFunc(t.runs, func(_ site.Run, r *runTraffic) bool { return now.Sub(r.last) > runMemory })
+	if len(t.runs) < maxRuns {
+		return
+	}
+	oldestFirst := slices.SortedFunc(maps.Keys(t.runs), func(a, b site.Run) int { return t.runs[a].last.Compare(t.runs[b].last) })
+	for _, run := range oldestFirst[:maxRuns/4] {
+		delete(t.runs, run)
+	}
 }
 
 // addAnswer counts an answer that begins now. The proxy's own answers, as at a limit, count for the URL but for no run.

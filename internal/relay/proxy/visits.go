@@ -19,9 +19,9 @@ type visitRecorder struct {
 	last map[string]time.Time
 }
 
-// recordVisit records a handshake or a request. h may be nil.
-func (v *visitRecorder) recordVisit(h *host) {
-	if h == nil || !h.isAutomatic {
+// recordVisit records a handshake or a request.
+func (v *visitRecorder) recordVisit(h certifiedHost) {
+	if !h.isAutomatic {
 		return
 	}
 	v.mu.Lock()
@@ -29,7 +29,7 @@ func (v *visitRecorder) recordVisit(h *host) {
 	if v.last == nil || len(v.last) > site.MaxHosts { // some of the hosts have been removed
 		v.last = make(map[string]time.Time)
 	}
-	v.last[h.routes[0].Host] = time.Now()
+	v.last[h.name] = time.Now()
 }
 
 // RecentVisits returns site.Report.Visits.

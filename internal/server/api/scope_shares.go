@@ -72,6 +72,9 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 	if err := s.checkShares(name, change); err != nil {
 		return fsm.Result{}, err
 	}
+	if err := s.checkShareOfHosts(name, change); err != nil {
+		return fsm.Result{}, err
+	}
 	if err := s.checkChangeRights(requestInfoOf(ctx).rights, change); err != nil {
 		return fsm.Result{}, err
 	}
@@ -101,9 +104,9 @@ func (s *Server) lockTreeFor(ctx context.Context, name string, change fields.Cha
 		if unlock, err = s.lockTree(ctx, name, sharedLock); err != nil {
 			return nil, err
 		}
-		var hasVolumes bool
-		s.cluster.Machine().View(func(v fsm.View) { hasVolumes = poolHasVolumes(v, change.Add.Path) })
-		if !hasVolumes {
+		var usesShares bool
+		s.cluster.Machine().View(func(v fsm.View) { usesShares = poolHasVolumes(v, change.Add.Path) || hasCertificatePerName(v, name) })
+		if !usesShares {
 			return unlock, nil
 		}
 		unlock()

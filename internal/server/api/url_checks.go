@@ -9,7 +9,9 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/model/fields"
 	"github.com/selfware/selfware/internal/status/grantterms"
+	"github.com/selfware/selfware/internal/status/sitestatus"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -170,5 +172,49 @@ func (s *Server) urlNotes(v fsm.View, next *tree.Spec, rights access.Rights) []s
 			notes["the nodes listen only on loopback, so its certificates come from the private CA"] = true
 		}
 	}
-	return slices.Sorted(maps.Keys(notes))
+	return append(slices.Sorted(maps.Keys(notes)), listCertificateLimitNotes(&stored.Settings, all, wanted)...)
+}
+
+// listCertificateLimitNotes names the limit of a public CA for each pool whose names begin to need a certificate each. current
+// has the routes of the cluster, and wanted the routes of a file.
+func listCertificateLimitNotes(settings *site.Settings, current, wanted []site.Route) (notes []string) {
+	others := slices.DeleteFunc(slices.Clone(current), func(r site.Route) bool { return r.Tree() == wanted[0].Tree() })
+	before, after := settings.CertifiedPerName(current), settings.CertifiedPerName(append(others, wanted...))
+	for _, r := range wanted {
+		if r.Secure && after[r.Host] && !before[r.Host] && !site.IsPrivate(r.Host) {
+			delete(after, r.Host)
+			notes = append(notes, "each name of "+r.Child()+" gets a certificate of its own, which a public CA publishes and limits: "+
+				"Let's Encrypt allows 50 a week, or about 7 sign-ups a day. For more, "+sitestatus.AdviseWildcard(r.Child(), r.Host))
+		}
+	}
+	return notes
+}
+
+// checkShareOfHosts refuses a caller with rights for one tree a change with which the names that need a certificate each take
+// the tree above maxScopedHosts.
+func (s *Server) checkShareOfHosts(name string, change fields.Change) (err error) {
+	s.cluster.Machine().View(func(v fsm.View) {
+		t := v.Tree(name)
+		if t == nil {
+			return
+		}
+		routes, added := t.Routes(), new(fsm.Names)
+		if change.File != nil {
+			routes = change.File.Routes()
+		} else if change.Add != nil {
+			added.Path, added.Add = change.Add.Path, change.Add.Names
+		}
+		settings := v.Sites().Settings
+		if len(settings.CertifiedPerName(routes)) > 0 && v.CountHosts(routes, added) > max(maxScopedHosts, v.CountHosts(t.Routes(), nil)) {
+			err = forbidden("%s would have more than %d host names, because each name needs a certificate of its own. Your rights are for one tree: "+
+				"give the port a wildcard certificate with the key certificate, or ask somebody who may use all trees", name, maxScopedHosts)
+		}
+	})
+	return err
+}
+
+// hasCertificatePerName reports whether the names of a pool in a tree need a certificate each.
+func hasCertificatePerName(v fsm.View, treeName string) bool {
+	t, settings := v.Tree(treeName), v.Sites().Settings
+	return t != nil && len(settings.CertifiedPerName(t.Routes())) > 0
 }

@@ -59,7 +59,14 @@ func (s *Server) sealEABKey(text string) (fsm.Sealed, error) {
 func (s *Server) replacementNote(next *site.Settings) string {
 	var stored fsm.Sites
 	var names map[string]string
-	s.cluster.Machine().View(func(v fsm.View) { stored, names = v.Sites(), site.CertificateNames(v.Routes()) })
+	s.cluster.Machine().View(func(v fsm.View) {
+		stored, names = v.Sites(), site.CertificateNames(v.Routes())
+		for _, hosts := range v.HostsOfNames() {
+			for _, host := range hosts {
+				names[host] = host
+			}
+		}
+	})
 	if next.ACME == stored.Settings.ACME && next.ACMEInternal == stored.Settings.ACMEInternal {
 		return ""
 	}

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/access"
@@ -61,11 +62,19 @@ func describeURL(st *sitestatus.Status) apitype.URL {
 	out := apitype.URL{
 		URL: st.String(), Link: st.Link, Path: st.Child(), Port: strings.TrimPrefix(st.Address, st.Child()+":"), RedirectTo: st.RedirectTo,
 		Down: st.IsDown, Requests: recent.Requests, Errors: recent.Errors, P95: recent.Latencies.Quantile(0.95),
+		Names: st.Names, PerName: st.IsPerName,
 	}
-	if c := st.Certificate; c != nil {
-		out.Certificate = &apitype.Certificate{Secret: c.Secret, Issuer: c.Issuer, Expires: c.NotAfter, RenewAt: c.RenewAt, Error: c.Error, NextAttempt: c.NextAttemptAt}
+	if st.Certificate != nil {
+		out.Certificate = new(describeURLCertificate(st.Certificate))
+	}
+	for _, c := range st.Pending {
+		out.Pending = append(out.Pending, describeURLCertificate(c))
 	}
 	return out
+}
+
+func describeURLCertificate(c *sitestatus.Certificate) apitype.Certificate {
+	return apitype.Certificate{Host: c.Host, Secret: c.Secret, Issuer: c.Issuer, Expires: c.NotAfter, RenewAt: c.RenewAt, Error: c.Error, NextAttempt: c.NextAttemptAt}
 }
 
 func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[apitype.Done], error) {
@@ -74,8 +83,13 @@ func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[
 	}
 	host, _ := site.HostOfRequest(in.Host)
 	var name string
-	s.cluster.Machine().View(func(v fsm.View) { name = site.CertificateNames(v.Routes())[host] })
+	var hostsOfNames map[string][]string
+	s.cluster.Machine().View(func(v fsm.View) { name, hostsOfNames = site.CertificateNames(v.Routes())[host], v.HostsOfNames() })
+	_, isPerName := hostsOfNames[host]
 	switch {
+	case isPerName:
+		return nil, badRequest("each name below %s has a certificate of its own; give the host of one name, such as %s", host, site.HostOfName(host, "acme"))
+	case slices.Contains(hostsOfNames[site.WildcardOf(host)], host):
 	case name == "":
 		return nil, notFound("no url with HTTPS has the host %q; `selfware-node urls` lists them", in.Host)
 	case site.IsSecret(name):

@@ -93,6 +93,8 @@ func (p *page) describeSite(st *sitestatus.Status) siteRow {
 		row.Shape, row.IsFailing = shapeAct, true
 	}
 	switch c := st.Certificate; {
+	case c == nil && st.IsPerName:
+		row.Certificate = "one for each name"
 	case c == nil:
 	case !c.Exists() && c.Error == "":
 		row.Certificate = "being ordered"

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/site"
 )
 
@@ -31,6 +32,13 @@ func FormatLatency(d time.Duration) string {
 		return fmt.Sprintf("%dms", d.Milliseconds())
 	}
 	return fmt.Sprintf("%.1fs", d.Seconds())
+}
+
+// AdviseWildcard says how all names of a pool can share one certificate. pool is the pool's path.
+func AdviseWildcard(pool, wildcard string) string {
+	treeName, _, _ := strings.Cut(pool, "/")
+	return fmt.Sprintf("store a certificate for %s with `%s`, and add `certificate: %s/tls` to the port of %s",
+		wildcard, cmdline.Format("secret set", treeName+"/tls"), treeName, pool)
 }
 
 // NameIssuer says in a few words where a certificate comes from.
