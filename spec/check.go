@@ -123,6 +123,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		c.checkBackup(d)
 		c.checkMirror(d)
 		c.checkNetworks(d)
+		c.checkIdle(d)
 		c.resolveProgramKeys(d)
 		c.resolveApartFrom(parent, d, children)
 		c.resolveHosts(parent, d, children)

@@ -112,9 +112,9 @@ func fieldsOf(into map[string]bool, typ reflect.Type) {
 func TestRestartKeys(t *testing.T) {
 	for _, e := range childTable().entries {
 		part := strings.HasPrefix(e.field, "Program.") || strings.HasPrefix(e.field, "Placement.") || strings.HasPrefix(e.field, "Container.")
-		ofStop := e.name == "stop_signal" || e.name == "grace" // they count for the process that runs
-		byValue := e.name == "mirror"                          // adding or removing it restarts, but another size does not
-		isUnused := e.name == "image_info"                     // no node reads it
+		ofStop := e.name == "stop_signal" || e.name == "grace" || e.name == "idle" // they count for the process that runs
+		byValue := e.name == "mirror"                                              // adding or removing it restarts, but another size does not
+		isUnused := e.name == "image_info"                                         // no node reads it
 		if e.restarts != (part && !ofStop && !byValue && !isUnused) || part && !e.workerOnly {
 			t.Errorf("%s sets %s: restarts %v, worker %v", e.name, e.field, e.restarts, e.workerOnly)
 		}

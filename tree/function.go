@@ -90,6 +90,8 @@ func (p *Program) processOnlySetting() string {
 		return "capabilities"
 	case p.Writes != nil:
 		return "writes"
+	case p.Idle != 0:
+		return "idle"
 	case len(p.Ports) > 0:
 		return "ports"
 	case len(p.Uses) > 0:

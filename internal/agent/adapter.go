@@ -38,6 +38,8 @@ func (a adapter) Hurry(ref tree.Ref, left time.Duration) { a.r.Hurry(Key(ref), l
 
 func (a adapter) ReloadFiles(ref tree.Ref) { a.r.ReloadFiles(Key(ref)) }
 
+func (a adapter) MarkAsleep(ref tree.Ref, isAsleep bool) { a.r.MarkAsleep(Key(ref), isAsleep) }
+
 func (a adapter) Retain(wanted func(path string) bool) { a.r.Retain(wanted) }
 
 func (a adapter) Hold(until time.Duration) { a.r.Hold(until) }
@@ -102,7 +104,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 	if required := requiredPortsOf(l); s.Probe == nil && len(required) > 0 {
 		s.Probe = &runner.Probe{Listens: required}
 	}
-	s.Liveness, s.Paused = runnerLivenessOf(p.Liveness), l.Paused
+	s.Liveness, s.Paused, s.IsWake = runnerLivenessOf(p.Liveness), l.Paused, l.IsWake
 	s.Hooks = runnerHooksOf(p)
 	s.Container = containerOf(p, l.Folders)
 	if s.Container != nil {

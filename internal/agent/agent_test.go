@@ -36,6 +36,7 @@ func (*notes) UpdateFolders(tree.Ref, *claim.Folders) {}
 func (*notes) Renew(Launch)                           {}
 func (*notes) Hurry(tree.Ref, time.Duration)          {}
 func (*notes) ReloadFiles(tree.Ref)                   {}
+func (*notes) MarkAsleep(tree.Ref, bool)              {}
 func (*notes) Retain(func(string) bool)               {}
 
 // still is an agent in a settled session, whose loop does not run.

@@ -44,6 +44,8 @@ type Launch struct {
 	Paused bool
 	// Tail means that if the process fails, its last event must include the end of its output.
 	Tail bool
+	// IsWake means that the life was asleep, so a client waits for the process.
+	IsWake bool
 	// Restarts is how often the node has restarted this life without a leader. The same life may be
 	// started again, with a higher number, when its process has ended.
 	Restarts int
@@ -107,6 +109,9 @@ type Processes interface {
 	// ReloadFiles answers runner.Changed with a reload.
 	ReloadFiles(ref tree.Ref)
 
+	// MarkAsleep says whether Config.WaitingStarts of the next agent must list a life as one that sleeps when it has no process.
+	MarkAsleep(ref tree.Ref, isAsleep bool)
+
 	// Retain frees the resources that are kept from one process of a child to the next, for all children
 	// for which wanted returns false.
 	Retain(wanted func(path string) bool)
@@ -126,6 +131,8 @@ type Config struct {
 	// Folders returns where the shipped files and the volumes of a program are on this node, with the volumes
 	// in the order of the program. It must not block. It may be nil if no child has files or volumes.
 	Folders func(treeName, instance string, p *tree.Program) *claim.Folders
+	// CheckProgram, if set, returns what this node lacks to start a program, for a life that begins asleep. It may block.
+	CheckProgram func(*tree.Program) error
 	// Placed, if set, reports whether a child is assigned to this node. Orders do not show that, because
 	// a child that waits for its siblings has no order.
 	Placed func(path string) bool
@@ -152,6 +159,7 @@ type Config struct {
 	// Reported lists earlier starts of the node (Node.Boot) whose agent ended with AllReported.
 	Reported []string
 	// WaitingStarts has the keys (see ParseKey) of the runs that the previous agent was ordered to start, but never forked.
+	// It also lists the sleepers; see runner.CutAsleepMark.
 	WaitingStarts []string
 	// Seed seeds the random part of the pauses. Each node needs a different seed.
 	Seed uint64

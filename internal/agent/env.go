@@ -22,7 +22,7 @@ const (
 	// `shutdown` (a significant child exited), `dependency` (a tree in `after` restarted), `move`,
 	// `failover:ID` (the node with that id was lost or stopped), `drain`, `nodes` (the cluster's nodes or their
 	// labels changed), `operator`, `update`, `files` (a file in `watch_files` changed), `revert` (a
-	// rollback), `retry` (the tree had failed), `resume`, `schedule` (a job is due), or `autonomy` (its
+	// rollback), `retry` (the tree had failed), `resume`, `schedule` (a job is due), `wake` (it was asleep; see `idle`), or `autonomy` (its
 	// node restarted it while there was no leader).
 	EnvStartReason = "SELFWARE_START_REASON"
 )

@@ -12,6 +12,8 @@ import (
 func (a *Agent) logChildStart(e *entry, l *life) {
 	args := []any{"path", e.path, "pid", l.pid}
 	switch o := e.findOrder(l.epoch); {
+	case l.sleep.hasWoken:
+		args = append(args, "why", tree.CauseWake)
 	case l.local.count > 0:
 		args = append(args, "why", tree.CauseAutonomy)
 	case o != nil && o.reason != "":

@@ -32,6 +32,7 @@ import (
 	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/storage/diskusage"
 	"github.com/selfware/selfware/internal/storage/store/host"
+	"github.com/selfware/selfware/tree"
 )
 
 // Config configures Open.
@@ -341,6 +342,7 @@ func (n *Node) openAgent() (err error) {
 	}
 	if n.runner != nil {
 		cfg.KeeperChecks, cfg.AnswerKeeper = n.runner.KeeperChecks(), n.runner.AnswerKeeper
+		cfg.CheckProgram = func(p *tree.Program) error { return storeNode{n}.CanStart(context.Background(), p) }
 	}
 	if n.agent, err = agent.New(cfg); err != nil {
 		return err

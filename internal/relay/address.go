@@ -153,7 +153,7 @@ func (r *relay) backendsOf(a *address, q question) (route []link.Backend, comple
 	if route, known := r.known.Routes[a.id]; known && (!a.EachNode || q.Use != "" || r.passesToOtherNodes(a, q)) {
 		return slices.Clone(route), true
 	}
-	return slices.Clone(a.local), a.EachNode
+	return slices.Concat(a.local, r.sleepingBackendsOf(a)), a.EachNode
 }
 
 // passesToOtherNodes reports whether a client of an each_node child goes to another node. That is so for a published port,

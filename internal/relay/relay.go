@@ -37,7 +37,8 @@ type relay struct {
 	named      namedService
 	addresses  map[string]*address // by ID
 	frontends  map[binding]*frontend
-	runs       map[string]*run       // by path
+	runs       map[string]*run // by path
+	sleepers   sleepers
 	peers      map[string]*peer      // by node id
 	watches    map[string]*nodeWatch // by node id
 	tunnels    map[*tunnel]string    // with the id of the other node

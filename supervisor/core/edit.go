@@ -249,14 +249,14 @@ func sameRestartRules(a, b *tree.ChildSpec) bool {
 }
 
 // sameProgram reports whether a process that was started with the program before can keep running under
-// the program after. The stop signal, the grace period and the maximum age of logs may differ, since the
+// the program after. The stop signal, the grace period, idle and the maximum age of logs may differ, since the
 // node takes them from the latest order. It does not use Container.Info.
 func (env *stepEnv) sameProgram(before, after *tree.Program) bool {
 	if env.oldRulesRestartForLogAge() {
 		return env.sameProgramByOldRules(before, after)
 	}
 	rest := *after
-	rest.StopSignal, rest.Grace = before.StopSignal, before.Grace
+	rest.StopSignal, rest.Grace, rest.Idle = before.StopSignal, before.Grace, before.Idle
 	if before.Mirror > 0 && after.Mirror > 0 { // a mirror grows while it is in use
 		rest.Mirror = before.Mirror
 	}

@@ -51,7 +51,11 @@ func (n *node) plannedRestart() *plannedRestart { return n.readRestartState().re
 func (n *node) plannedMove() *plannedMove { return n.readRestartState().move }
 
 func (pl *plans) setPlannedRestart(n *node, r *plannedRestart) {
+	idle := n.orderedIdle()
 	n.mutableRestartState().restart = r
+	if n.orderedIdle() != idle {
+		pl.changes.markChanged(n)
+	}
 	pl.indexPlanned(n)
 }
 

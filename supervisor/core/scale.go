@@ -151,6 +151,9 @@ func (ps *pools) validateScale(n *node, size int) error {
 	most, why := max(c.Replicas, ps.scaled[n.path].Size)+max(0, tree.MaxChildren-ps.countMost()), text("")
 	if c.MaxScale() < most {
 		most, why = c.MaxScale(), newMessage("scale.each")
+		if c.Program.Idle > 0 && most == 1 {
+			why = newMessage("scale.idle")
+		}
 	}
 	if size < 0 || size > most {
 		return refusalError("scale.replicas", text(n.path), numberText(most), numberText(size), why)

@@ -28,5 +28,8 @@ func (*Table) Hurry(tree.Ref, time.Duration) {}
 // ReloadFiles does nothing, because the table watches no files.
 func (*Table) ReloadFiles(tree.Ref) {}
 
+// MarkAsleep does nothing, because a function never sleeps.
+func (*Table) MarkAsleep(tree.Ref, bool) {}
+
 // Retain does nothing, because the table keeps nothing from one run of a function to the next.
 func (*Table) Retain(func(path string) bool) {}

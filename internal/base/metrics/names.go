@@ -117,6 +117,9 @@ var (
 	ChildMemoryLimit = NodePage.register(TypeGauge, "child_memory_limit_bytes", "Memory limit that the kernel enforces on a child; absent if it has no memory limit.", "tree", "path")
 	ChildProcesses   = NodePage.register(TypeGauge, "child_processes", "Number of processes of a child.", "tree", "path")
 	ChildStart       = NodePage.register(TypeGauge, "child_start_time_seconds", "Unix time at which a child last started.", "tree", "path")
+	ChildAsleep      = NodePage.register(TypeGauge, "child_asleep", "1 if a child with idle is asleep; absent until it has slept. At most 2,000 children have this series.", "tree", "path")
+	ChildWakes       = NodePage.register(TypeCounter, "child_wakes_total", "Number of times that a child was woken in its current run.", "tree", "path")
+	ChildrenAsleep   = NodePage.register(TypeGauge, "children_asleep", "Number of children that are asleep on this node.", "tree")
 	Unmeasured       = NodePage.register(TypeGauge, "children_unmeasured",
 		"Number of children without series of their own: all after the 2,000 with the fewest siblings on the node. "+
 			"Their memory and processes are summed by tree, with an empty path.")

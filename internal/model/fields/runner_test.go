@@ -17,7 +17,7 @@ var handledBeforeTheRunner = []string{
 	"ExpandEnv", "SecretEnv", "JobRun", "Ports", "Uses", "Files", "Volumes", "Scratch",
 	"BeforeStart", "AfterStart", "BeforeStop", "AfterStop", "Reload", "WatchFiles",
 	// The runner does not need these to start a process.
-	"Func", "EncryptEnv", "OnSecret", "SecretVersion", "Mirror",
+	"Func", "EncryptEnv", "OnSecret", "SecretVersion", "Mirror", "Idle",
 }
 
 // TestRunnerHasEveryFieldOfAProgram finds a key that would be accepted and have no effect. Once the runner has the field,

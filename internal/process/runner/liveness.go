@@ -56,7 +56,7 @@ func specForChecks(s *Spec) *Spec {
 	}
 	p := &Spec{
 		Key: s.Key, Name: s.Name, Probe: s.Probe, Readiness: s.Readiness, Liveness: s.Liveness, MinUptime: s.MinUptime, Exclusive: s.Exclusive,
-		ProxyPorts: s.ProxyPorts, Container: s.Container.ForCommand(s.Key, true),
+		IsWake: s.IsWake, ProxyPorts: s.ProxyPorts, Container: s.Container.ForCommand(s.Key, true),
 	}
 	if s.hasExecCheck() {
 		p.Env, p.EnvFile, p.Dir, p.User, p.Group, p.Sandbox = s.Env, s.EnvFile, s.Dir, s.User, s.Group, s.Sandbox

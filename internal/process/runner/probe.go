@@ -127,6 +127,7 @@ func (r *Runner) repeatCheckUntilPassed(ctx context.Context, p *proc, s *Spec) e
 	check := r.newHealthCheck(p, s, checkTarget{s.Probe.TCP, s.Probe.HTTP, s.Probe.GRPC, s.Probe.Exec})
 	passed, need := 0, max(1, s.Probe.SuccessThreshold)
 	for {
+		attempt, pause := time.Now(), cmp.Or(s.Probe.Interval, DefaultProbeInterval)
 		err := r.runCheckOnce(ctx, cmp.Or(s.Probe.Timeout, DefaultProbeTimeout), check)
 		if err == nil {
 			passed++
@@ -135,7 +136,7 @@ func (r *Runner) repeatCheckUntilPassed(ctx context.Context, p *proc, s *Spec) e
 			}
 			err = fmt.Errorf("it has passed %d of %d times in a row", passed, need)
 		} else {
-			passed = 0
+			passed, pause = 0, s.pauseAfterFailedCheck(pause, began, attempt)
 		}
 		if ctx.Err() == nil && time.Now().Before(deadline) {
 			last = err
@@ -143,7 +144,7 @@ func (r *Runner) repeatCheckUntilPassed(ctx context.Context, p *proc, s *Spec) e
 		if time.Since(began) >= firstStartupExplanation {
 			r.setStartupFailure(p, "its startup check has not passed: "+sanitizeText(last.Error(), maxHealthReason))
 		}
-		if !wait.Sleep(ctx, cmp.Or(s.Probe.Interval, DefaultProbeInterval)) {
+		if !wait.Sleep(ctx, pause) {
 			return last
 		}
 	}

@@ -30,7 +30,8 @@ func (r *Runner) runReadinessChecks(ctx context.Context, p *proc, s *Spec) {
 	q := s.Readiness
 	check := r.newHealthCheck(p, &own, checkTarget{q.TCP, q.HTTP, q.GRPC, q.Exec})
 	passed, failed := 0, 0
-	for {
+	for began := time.Now(); ; {
+		attempt, pause := time.Now(), cmp.Or(q.Interval, DefaultReadinessInterval)
 		err := r.runCheckOnce(ctx, cmp.Or(q.Timeout, DefaultProbeTimeout), check)
 		if ctx.Err() != nil {
 			return
@@ -46,10 +47,19 @@ func (r *Runner) runReadinessChecks(ctx context.Context, p *proc, s *Spec) {
 		case failed >= cmp.Or(q.FailureThreshold, health.DefaultFailureThreshold):
 			r.setReadiness(p, err.Error())
 		}
-		if !wait.Sleep(ctx, cmp.Or(q.Interval, DefaultReadinessInterval)) {
+		if err != nil && s.IsWake && !r.hasBeenUp(p) {
+			pause = s.pauseAfterFailedCheck(pause, began, attempt)
+		}
+		if !wait.Sleep(ctx, pause) {
 			return
 		}
 	}
+}
+
+func (r *Runner) hasBeenUp(p *proc) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return p.hasReached(phaseUp)
 }
 
 // setReadiness records why p is not ready; an empty reason means that p is ready. When p is ready for

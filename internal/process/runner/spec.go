@@ -84,6 +84,9 @@ type Spec struct {
 	Liveness  *Liveness     // if set, it is checked once the start is complete, and an unhealthy child is stopped
 	Paused    bool          `json:"-"` // neither Probe nor Liveness ends the child, until SetPaused changes this
 
+	// IsWake is true if a client waits for this start. Its health checks are then repeated quickly until they have passed.
+	IsWake bool `json:"-"`
+
 	// ProxyPorts are the ports on which the child expects a header of the PROXY protocol. TCP, HTTP and
 	// gRPC checks send that header when they connect to one of them.
 	ProxyPorts []int `json:",omitempty"`

@@ -47,9 +47,12 @@ func (l *List) Close() {
 	}
 }
 
-// Add adds a key that is not in the list.
+// Add adds a key, unless it is in the list.
 func (l *List) Add(key string) {
 	if l == nil {
+		return
+	}
+	if _, isListed := l.offsets[key]; isListed {
 		return
 	}
 	at, unused := l.size, l.unused[len(key)]

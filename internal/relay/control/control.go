@@ -98,6 +98,7 @@ type Controller struct {
 	nextPort       uint64
 	services       netns.Services // nil until the node is asked to run a container
 	named          namedBook
+	sleep          sleepBook
 	network        containerNetwork
 	filter         filterState
 
@@ -114,6 +115,7 @@ func New(cfg Config) *Controller {
 		cfg: cfg, changed: make(chan struct{}, 1), kick: make(chan struct{}, 1), known: link.PortsDown{Addresses: new(link.Addresses)},
 		follow: make(map[string]bool), runs: make(map[string]*run), sessions: make(map[int]*session), nextPort: cfg.Seed,
 		named: newNamedBook(), network: newContainerNetwork(cfg.Machine),
+		sleep: sleepBook{sleepers: make(map[string]*sleeper), lastRound: cfg.Seed}, // a relay may still be in a round of the previous agent
 	}
 }
 

@@ -80,7 +80,7 @@ func (c *Controller) serveRelayConn(ctx context.Context, s *session, conn net.Co
 func (c *Controller) sendUpdates(ctx context.Context, s *session, stream *link.Stream) {
 	node := c.cfg.Node()
 	c.mu.Lock()
-	s.next = relay.Update{Node: &node, Runs: new(relay.Runs), Network: c.network.view}
+	s.next = relay.Update{Node: &node, Runs: new(relay.Runs), Sleepers: c.sleep.allSleepers(), Network: c.network.view}
 	if c.fromLeader || c.known.Addresses.Sum != "" {
 		s.next.Ports.Merge(c.known)
 	}
@@ -126,7 +126,9 @@ func (c *Controller) onReport(s *session, r relay.Report) {
 	if !s.hasReported || r.Sum != s.report.Sum || r.Retired && !s.retired {
 		wait.Wake(c.kick)
 	}
+	previous := s.report
 	s.report, s.hasReported = r, true
+	c.noteSleepReport(&r, &previous)
 	c.noteServedContainers(s)
 	c.noteUnreachableNodes(s)
 	s.retired = s.retired || r.Retired
