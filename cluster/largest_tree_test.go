@@ -30,7 +30,7 @@ func TestLargestValidTreeFitsAnEntry(t *testing.T) {
 }
 
 func TestValidateKnowsTheLimitsOfTheState(t *testing.T) {
-	if fsm.MaxVolumes != 1000 || fsm.MaxSecrets != 1000 {
+	if fsm.MaxVolumes != 20_000 || fsm.MaxSecrets != 1000 {
 		t.Error("change the limits in spec/cluster_limits.go as well")
 	}
 }

@@ -216,8 +216,8 @@ func (l *leader) waitsOnlyForConversion(v fsm.View, id string) bool {
 	if c := l.contacts[id]; c == nil || c.session == nil || decide.HoldsUpFailover(v, id) {
 		return false
 	}
-	isConverting := slices.ContainsFunc(v.Volumes(), func(volume fsm.Volume) bool {
-		return volume.Home == id && (volume.Mirror.IsConverting() || v.IsConversionDue(volume))
+	isConverting := slices.ContainsFunc(v.VolumeRecords(), func(volume *fsm.Volume) bool {
+		return volume.Home == id && (volume.Mirror.IsConverting() || v.IsConversionDue(*volume))
 	})
 	return isConverting && !slices.ContainsFunc(v.Orders(id), func(o tree.Order) bool { return o.Exclusive })
 }

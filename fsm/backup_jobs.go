@@ -226,7 +226,7 @@ func (s *state) beginCopying(set BackupSet, job BackupJob, node string) error {
 	switch {
 	case !s.areAllOn(run.Volumes, run.From):
 		s.endBackupRun(job, tree.RunFailed, "its volumes are on different nodes")
-	case copies > max(maxBackupCopies, before):
+	case copies > max(s.backupCopyLimit(), before):
 		s.endBackupRun(job, tree.RunFailed, "the cluster has too many backups; remove those of volumes that no longer exist")
 	default:
 		s.enterBackupPhase(job, run, BackupCopying)

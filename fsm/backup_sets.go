@@ -55,9 +55,7 @@ func (s *state) rebuildBackupSets() {
 	var sets []BackupSet
 	isCovered := make(map[*VolumeGroup]bool)
 	for _, path := range slices.Sorted(maps.Keys(s.backupIndex.settings)) {
-		set := BackupSet{Path: path + backupSuffix, Volumes: slices.Sorted(slices.Values(s.volumesByPath[path])), Users: []string{path}}
-		set.Settings = s.backupIndex.settings[path]
-		g := s.groupOfWorker(path)
+		set, g := s.ownBackupSet(path), s.groupOfWorker(path)
 		if isCovered[g] {
 			continue
 		}
@@ -71,13 +69,43 @@ func (s *state) rebuildBackupSets() {
 	s.backupIndex.sets = slices.CompactFunc(sets, func(a, b BackupSet) bool { return a.Path == b.Path })
 }
 
+// ownBackupSet returns the set of the worker at path as if it were in no group.
+func (s *state) ownBackupSet(path string) BackupSet {
+	volumes := slices.Sorted(slices.Values(s.volumesByPath[path]))
+	return BackupSet{Path: path + backupSuffix, Volumes: volumes, Users: []string{path}, Settings: s.backupIndex.settings[path]}
+}
+
+// isAloneWithVolumes reports whether the worker at path is in no group, and no group's set is named after it.
+func (s *state) isAloneWithVolumes(path string) bool {
+	set, exists := View{s: s}.BackupSet(path + backupSuffix)
+	return s.groupOfWorker(path) == nil && (!exists || slices.Equal(set.Users, []string{path})) && len(s.sharers[path].next) == 0
+}
+
+// updateBackupSetOf has the result of rebuildBackupSets if only one worker has changed, which is and was in no group.
+func (s *state) updateBackupSetOf(path string) {
+	sets, set := s.backupIndex.sets, s.ownBackupSet(path)
+	i, found := slices.BinarySearchFunc(sets, set.Path, compareSetPath)
+	rest := sets[i:]
+	if found {
+		rest = rest[1:]
+	}
+	switch {
+	case set.Settings != nil:
+		s.backupIndex.sets = slices.Concat(sets[:i], []BackupSet{set}, rest)
+	case found:
+		s.backupIndex.sets = slices.Concat(sets[:i], rest)
+	}
+}
+
+func compareSetPath(set BackupSet, path string) int { return cmp.Compare(set.Path, path) }
+
 // BackupSets returns all sets, sorted by Path. The result stays valid after the View, and must not be changed.
 func (v View) BackupSets() []BackupSet { return v.s.backupIndex.sets }
 
 // BackupSet returns the set with a Path.
 func (v View) BackupSet(path string) (BackupSet, bool) {
 	sets := v.s.backupIndex.sets
-	if i, found := slices.BinarySearchFunc(sets, path, func(s BackupSet, path string) int { return cmp.Compare(s.Path, path) }); found {
+	if i, found := slices.BinarySearchFunc(sets, path, compareSetPath); found {
 		return sets[i], true
 	}
 	return BackupSet{}, false
@@ -85,6 +113,10 @@ func (v View) BackupSet(path string) (BackupSet, bool) {
 
 // BackupSetOf returns the set that has the volume with a full name.
 func (v View) BackupSetOf(volume string) (BackupSet, bool) {
+	users := v.s.volumeIndex.users[volume]
+	if len(users) == 1 && v.s.volumeGroups[volume] == nil {
+		return v.BackupSet(users[0] + backupSuffix)
+	}
 	for _, set := range v.s.backupIndex.sets {
 		if slices.Contains(set.Volumes, volume) {
 			return set, true

@@ -16,8 +16,8 @@ import (
 // node's disk, and the node keeps it for as long as it is recorded. backup_jobs.go makes the copies, and
 // backup_restores.go restores them.
 
-// maxBackupCopies leaves as much room for the backups of removed volumes as for those of existing volumes.
-const maxBackupCopies = 2 * MaxVolumes
+// backupCopyLimit leaves as much room for the backups of removed volumes as for those of existing volumes.
+func (s *state) backupCopyLimit() int { return 2 * s.volumeLimit() }
 
 // BackupCopy is the latest backup of one volume, or an older one that a restore or a move keeps. It belongs to the volume's ID, so it
 // outlasts the volume, and a later volume with the same name gets a copy of its own.

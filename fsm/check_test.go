@@ -62,6 +62,7 @@ func checkDerived(f failer, m *Machine) {
 	f.Helper()
 	s := &m.s
 	checkIndexes(f, m)
+	checkVolumeIndexes(f, m)
 	got := recounted{s.placed.reservations, s.placed.where, s.placed.apart, s.placed.used, s.pending, s.faultsByNode, s.graph}
 	if want := recount(s); !reflect.DeepEqual(got, want) {
 		f.Fatalf("index %d: the derived state is\n%+v, recounted it is\n%+v", s.index, got, want)

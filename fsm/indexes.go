@@ -57,6 +57,7 @@ func (m *Machine) updateIndexes() {
 		}
 	}
 	x.updateQueue(s.pending)
+	s.dropSettledUsers()
 	x.touchedTrees, x.touchedRefs = nil, nil
 }
 

@@ -92,7 +92,7 @@ func (s *state) extendDeadlinesIfConverting(treeName string) (isExtended bool) {
 	if s.oldRulesLackEarlyCopies() {
 		return false
 	}
-	isConverting := func(volume Volume) bool {
+	isConverting := func(volume *Volume) bool {
 		m, home := volume.Mirror, s.nodes[volume.Home]
 		isBusy := m.IsConverting() || m.HasImage() && m.Epoch == 0 && !m.IsMounted
 		return isBusy && tree.TreeName(volume.Name) == treeName && home != nil && home.State == NodeAlive

@@ -238,9 +238,9 @@ func (s *state) forceCopy(volume Volume, c record.Change, by string) Result {
 func (s *state) doubtMirrors() {
 	for _, volume := range s.volumes.Volumes {
 		if volume.Mirror.HasImage() {
-			next := *volume.Mirror
-			next.InDoubt, volume.Mirror = true, &next
-			s.volumes.put(volume)
+			doubted, next := *volume, *volume.Mirror
+			next.InDoubt, doubted.Mirror = true, &next
+			s.volumes.put(doubted)
 		}
 	}
 }

@@ -90,10 +90,11 @@ func TestNamesAboveMaxCountAsChildren(t *testing.T) {
 
 func TestVolumesThatNamesWaitForCount(t *testing.T) {
 	data := tree.Volume{Name: "data"}
-	h := withNames(t, namedTree(2000, data))
-	h.must(addNames(manyNames(MaxVolumes)...), addNames("shop-00000"), applyTree(namedTree(2001, data)))
+	h, names := withNames(t, namedTree(2*MaxVolumes, data)), manyNames(MaxVolumes)
+	h.must(addNames(names[:MaxVolumes/2]...), addNames(names[MaxVolumes/2:]...))
+	h.must(addNames("shop-00000"), applyTree(namedTree(2*MaxVolumes+1, data)))
 	h.refused(tree.ErrRefused, addNames("one-more"))
-	h.refused(tree.ErrRefused, applyTree(namedTree(2000, data, tree.Volume{Name: "cache"})))
+	h.refused(tree.ErrRefused, applyTree(namedTree(2*MaxVolumes, data, tree.Volume{Name: "cache"})))
 	h.must(removeNames("shop-00000"), addNames("one-more"))
 }
 

@@ -73,6 +73,8 @@ const (
 	adoptionLevel = 9
 	// trustLevel brought Node.Trust.
 	trustLevel = 9
+	// manyVolumesLevel raised the limit of volumes from oldMaxVolumes to MaxVolumes.
+	manyVolumesLevel = 9
 )
 
 // oldRulesApply reports whether the state is below the newest level.
@@ -105,6 +107,8 @@ func (s *state) oldRulesKeepOnlyTiedRuns() bool { return s.level < keepUnreplace
 func (s *state) oldRulesLackFenceTime() bool { return s.level < fenceTimeLevel }
 
 func (s *state) oldRulesLackTrust() bool { return s.level < trustLevel }
+
+func (s *state) oldRulesAllowFewVolumes() bool { return s.level < manyVolumesLevel }
 
 func (s *state) oldRulesLackAdoption() bool { return s.level < adoptionLevel }
 

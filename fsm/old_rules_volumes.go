@@ -4,6 +4,9 @@ import "github.com/selfware/selfware/internal/model/mirror/record"
 
 // This file is the part of old_rules_commands.go that is about volumes, their mirrors and their backups.
 
+// oldMaxVolumes is MaxVolumes below manyVolumesLevel.
+const oldMaxVolumes = 1000
+
 func (s *state) changeVolumesByOldRules(c VolumeChange, by string) Result {
 	if s.level < markLevel && (c.Op == VolumeMarks || c.Op == VolumeAccept) {
 		c.Op = "" // like any unknown operation
@@ -13,12 +16,12 @@ func (s *state) changeVolumesByOldRules(c VolumeChange, by string) Result {
 		return res
 	}
 	for _, volume := range s.volumes.Volumes {
-		known := volume
+		known := *volume
 		known.Created, known.BeganEmpty = 0, false
 		if s.level < earlyCopyLevel {
 			known.MinMirrorSize = 0
 		}
-		if known != volume {
+		if known != *volume {
 			s.volumes.put(known)
 		}
 	}

@@ -145,6 +145,9 @@ func (snap *snapshot) buildState(trees ...*core.Tree) (state, error) {
 	s.sites = snap.Sites
 	s.secrets = snap.Secrets
 	s.origin = snap.Origin
+	if slices.Contains(snap.Volumes.Volumes, nil) {
+		return s, errors.New("cannot restore a snapshot: it holds an empty volume record")
+	}
 	s.volumes = snap.Volumes
 	s.network = snap.Network
 	s.backups = snap.Backups

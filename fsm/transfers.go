@@ -171,7 +171,7 @@ func (s *state) newTransfer(c *VolumeChange, by string) (Transfer, error) {
 		}
 	}
 	if existing < len(c.Volumes) && !(View{s: s}).HasRoomForVolumes(len(c.Volumes)-existing) {
-		return Transfer{}, refusalError("cluster.volumes", numberText(MaxVolumes))
+		return Transfer{}, refusalError("cluster.volumes", numberText(s.volumeLimit()))
 	}
 	t := Transfer{Kind: TransferKind(c.Op), Volumes: c.Volumes, To: target.ID, Phase: TransferFinal, By: by}
 	first, _ := s.volumes.find(c.Volumes[0])
@@ -329,12 +329,12 @@ func (v View) Transfers() []Transfer { return v.s.volumes.Transfers }
 // TransferOf returns the transfer that a volume is part of.
 func (v View) TransferOf(name string) (Transfer, bool) { return v.s.volumes.transferOf(name) }
 
-// HasRoomForVolumes reports whether that many more volumes would stay within MaxVolumes.
+// HasRoomForVolumes reports whether that many more volumes would stay within VolumeLimit.
 func (v View) HasRoomForVolumes(count int) bool {
 	for _, t := range v.s.volumes.Transfers {
 		if t.Kind != TransferMove {
 			count += len(t.Volumes)
 		}
 	}
-	return len(v.s.volumes.Volumes)+count <= MaxVolumes
+	return len(v.s.volumes.Volumes)+count <= v.VolumeLimit()
 }

@@ -200,7 +200,7 @@ func (s *state) findHomeOfGroup(g *VolumeGroup, path string) (home Volume, waits
 // could then not start. Volumes that are unused or already linked are accepted, because only a move of the new group
 // can bring them together.
 func (s *state) checkLinkedVolumes(spec *tree.Spec) error {
-	linked := linkVolumes(appendSharedLists(nil, spec.Name, spec.Children))
+	linked := linkVolumes(appendSharedLists(nil, spec.Name, spec.Children, s.volumeLimit()))
 	firstInUse := make(map[string]Volume) // by the first name of each group
 	for _, volume := range s.volumes.Volumes {
 		names := linked[volume.Name]
@@ -215,7 +215,7 @@ func (s *state) checkLinkedVolumes(spec *tree.Spec) error {
 		switch users := s.usersOfVolumes([]string{volume.Name}); {
 		case len(users) == 0:
 		case !found:
-			firstInUse[names[0]] = volume
+			firstInUse[names[0]] = *volume
 		default:
 			return refusalError("volume.linked", text(first.Name), plainText(first.HomeName), text(volume.Name), plainText(volume.HomeName), text(users[0]))
 		}
@@ -223,18 +223,19 @@ func (s *state) checkLinkedVolumes(spec *tree.Spec) error {
 	return nil
 }
 
-// appendSharedLists appends the full names of the volumes of each worker that has a shared volume.
-func appendSharedLists(lists [][]string, treeName string, children []tree.ChildSpec) [][]string {
+// appendSharedLists appends the full names of the volumes of each worker that has a shared volume. It looks at no more
+// than limit instances of a worker.
+func appendSharedLists(lists [][]string, treeName string, children []tree.ChildSpec, limit int) [][]string {
 	for i := range children {
 		c := &children[i]
-		lists = appendSharedLists(lists, treeName, c.Children)
+		lists = appendSharedLists(lists, treeName, c.Children, limit)
 		if c.Program == nil || !slices.ContainsFunc(c.Program.Volumes, func(v tree.Volume) bool { return v.Shared }) {
 			continue
 		}
 		var names []string
 		for _, v := range c.Program.Volumes {
 			names = append(names, v.FullName(treeName, ""))
-			for number := 2; !v.Shared && number <= min(initialInstances(c), MaxVolumes); number++ {
+			for number := 2; !v.Shared && number <= min(initialInstances(c), limit); number++ {
 				names = append(names, v.FullName(treeName, strconv.Itoa(number)))
 			}
 		}

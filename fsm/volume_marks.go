@@ -33,6 +33,7 @@ func (s *state) recordMarks(marks []VolumeMark) Result {
 	for _, m := range marks {
 		i, exists := s.volumes.search(m.Name)
 		if exists && volumes[i].Generation == m.Generation && volumes[i].Mark < m.Mark {
+			volumes[i] = new(*volumes[i])
 			volumes[i].Mark, volumes[i].AcceptsOlder = m.Mark, false
 			raised = append(raised, m.Name)
 		}

@@ -20,7 +20,7 @@ const (
 	// maxEntryBytes is the size limit of a log entry in package cluster.
 	maxEntryBytes = maxStoredBytes + 16<<10
 	// maxClusterVolumes and maxClusterSecrets are fsm.MaxVolumes and fsm.MaxSecrets.
-	maxClusterVolumes = 1000
+	maxClusterVolumes = 20_000
 	maxClusterSecrets = 1000
 )
 

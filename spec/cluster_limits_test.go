@@ -28,8 +28,8 @@ func TestLimitsThatTheFileAloneDecides(t *testing.T) {
 		{"largest pool", treeWithChildren(1, "pool: {template: {run: a}, size: 99999, max: 99999}"), ""},
 		{"too large a pool", treeWithChildren(1, "pool: {template: {run: a}, max: 100000}"), "from 1 to 99999"},
 		{"no room for one node", treeWithChildren(1, "run: a, replicas: 99998") + "- {id: b, run: b, each_node: true}", "4:3: a tree has at most 100000"},
-		{"most volumes", treeWithChildren(2, "run: a, volumes: v#, replicas: 500"), ""},
-		{"too many volumes", treeWithChildren(2, "run: a, volumes: v#, replicas: 501"), "4:29: the tree needs more than the 1000 volumes"},
+		{"most volumes", treeWithChildren(2, "run: a, volumes: v#, replicas: 10000"), ""},
+		{"too many volumes", treeWithChildren(2, "run: a, volumes: v#, replicas: 10001"), "4:29: the tree needs more than the 20000 volumes"},
 		{"most secrets", treeWithChildren(250, "run: a, secrets: {a: t/a#, b: t/b#, c: t/c#, d: t/d#}"), ""},
 		{"too many secrets", treeWithChildren(251, "run: a, secrets: {a: t/a#, b: t/b#, c: t/c#, d: t/d#}"), "more than the 1000 secrets"},
 		{"too large through aliases", longWords, "the tree is too large"},
@@ -60,7 +60,7 @@ func TestErrorNamesTheChildThatDoesNotFit(t *testing.T) {
 }
 
 func TestParseRequestChecksOnlyTheSize(t *testing.T) {
-	if _, err := ParseRequest("t.yaml", []byte(treeWithChildren(2, "run: a, volumes: v#, replicas: 501"))); err != nil {
+	if _, err := ParseRequest("t.yaml", []byte(treeWithChildren(2, "run: a, volumes: v#, replicas: 10001"))); err != nil {
 		t.Errorf("volumes are for the cluster to refuse: %v", err)
 	}
 	if _, err := ParseRequest("t.yaml", []byte(treeWithChildren(4080, "run: "+strings.Repeat("x", 1000)))); !errors.Is(err, ErrTooLarge) {

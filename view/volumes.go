@@ -216,7 +216,7 @@ func (w *treeWalk) checkCreation(c core.Inspected, name string, begun bool) *fin
 	switch missing := w.countMissingVolumes(c.Path()); {
 	case cause != "":
 	case !begun && !w.v.HasRoomForVolumes(missing):
-		cause = fmt.Sprintf("the cluster has reached its limit of %s volumes", formatNumber(fsm.MaxVolumes))
+		cause = fmt.Sprintf("the cluster has reached its limit of %s volumes", formatNumber(w.v.VolumeLimit()))
 		fix = commandRemedy("Find the unused volumes, and remove some", "volumes")
 	case w.now-c.Since() >= waitTolerance:
 		severity, cause = Watch, w.names.Of(c.Node())+" has not reported that the volume is ready"

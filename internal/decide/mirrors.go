@@ -21,21 +21,21 @@ const standbyPatience = 5 * time.Minute
 // mirrorCommands returns the commands about mirrors that are due. It looks for new standbys only if periodic is set.
 func mirrorCommands(v fsm.View, now time.Duration, periodic bool) (cmds []fsm.Command) {
 	wanted := make(map[string]bool)
-	for path, names := range v.VolumesByPath() { // order-free: fills a set
+	for _, path := range v.MirrorUsers() {
 		t := v.Tree(tree.TreeName(path))
 		if p := t.Program(path); p != nil && p.Mirror > 0 || t.WaitsForEarlyCopy(path) {
-			for _, name := range names {
+			for _, name := range v.VolumesByPath()[path] {
 				wanted[name] = true
 			}
 		}
 	}
-	for _, volume := range v.Volumes() {
+	for _, volume := range v.VolumeRecords() {
 		if volume.Mirror == nil && !wanted[volume.Name] {
 			continue
 		}
-		due := conversionCommands(v, volume)
+		due := conversionCommands(v, *volume)
 		if len(due) == 0 && volume.Mirror.HasImage() {
-			due = standbyCommands(v, now, volume, periodic)
+			due = standbyCommands(v, now, *volume, periodic)
 		}
 		cmds = append(cmds, due...)
 	}
@@ -192,7 +192,7 @@ func HoldsUpFailover(v fsm.View, node string) bool {
 	if host, _ := v.MirrorHost(node); host.Fault == "" {
 		return false
 	}
-	return slices.ContainsFunc(v.Volumes(), func(volume fsm.Volume) bool {
+	return slices.ContainsFunc(v.VolumeRecords(), func(volume *fsm.Volume) bool {
 		return volume.Mirror.HasImage() && volume.Home != node && slices.ContainsFunc(v.VolumeUsers(volume.Name), func(path string) bool {
 			worker, found := v.Tree(tree.TreeName(path)).Find(path)
 			return found && v.Where()[path] == node && worker.Exclusive() && worker.Phase() != tree.PhasePending

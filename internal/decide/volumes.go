@@ -28,6 +28,9 @@ const (
 // maxVolumeCommands limits the commands about volumes in one log entry.
 const maxVolumeCommands = 256
 
+// maxCreations limits the creations that are under way on one node, because each tick and each plan visits all transfers.
+const maxCreations = 64
+
 // volumeSearch finds the commands about volumes that are due.
 type volumeSearch struct {
 	roster *fsm.Roster // at the last search for volumes on drained nodes
@@ -50,7 +53,7 @@ func (s *volumeSearch) dueCommands(v fsm.View, now time.Duration, periodic bool)
 	if len(cmds) == 0 {
 		cmds = mirrorCommands(v, now, periodic)
 	}
-	if len(cmds) == 0 && len(v.Volumes()) > 0 && (periodic || s.roster != v.Roster()) {
+	if len(cmds) == 0 && len(v.VolumeRecords()) > 0 && (periodic || s.roster != v.Roster()) {
 		s.roster, cmds = v.Roster(), drainVolumeCommands(v, now)
 	}
 	return cmds[:min(len(cmds), maxVolumeCommands)]
@@ -163,14 +166,17 @@ func evictIfPossible(v fsm.View, path string, how fsm.Evict) []fsm.Command {
 // placedWorkerCommands creates the volumes that a worker lacks on its node. A worker whose volumes are on another node is
 // evicted, so that it is placed there. That happens when a new revision gives a running worker an existing volume.
 func placedWorkerCommands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
-	var paths, created []string
-	for path, names := range v.VolumesByPath() { // order-free: sorted below
-		if node := v.Where()[path]; node != "" && slices.ContainsFunc(names, func(name string) bool { return !isVolumeOn(v, name, node) }) {
-			paths = append(paths, path)
+	var created []string
+	creations := make(map[string]int) // by node
+	for _, t := range v.Transfers() {
+		if t.Kind == fsm.TransferCreate {
+			creations[t.To]++
 		}
 	}
-	slices.Sort(paths)
-	for _, path := range paths {
+	for _, path := range v.UnsettledVolumeUsers() {
+		if v.Where()[path] == "" {
+			continue
+		}
 		node := v.Roster().Node(v.Where()[path])
 		worker, found := v.Tree(tree.TreeName(path)).Find(path)
 		if node == nil || node.State != fsm.NodeAlive || !found || !worker.Worker() || worker.Phase() == tree.PhaseStopping {
@@ -182,11 +188,12 @@ func placedWorkerCommands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
 		switch {
 		case elsewhere != "":
 			cmds = append(cmds, evictIfPossible(v, path, fsm.Evict{Why: "its volume " + elsewhere + " is on another node"})...)
-		case !waits && len(missing) > 0 && v.HasRoomForVolumes(len(created)+len(missing)):
+		case !waits && len(missing) > 0 && creations[node.ID] < maxCreations && v.HasRoomForVolumes(len(created)+len(missing)):
 			if move := evictForFirstVolume(v, now, worker); len(move) > 0 {
 				return append(cmds, move...) // the choices for the other workers depend on this one
 			}
 			created = append(created, missing...)
+			creations[node.ID]++
 			cmds = append(cmds, volumeCommand(fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: missing, Node: node.ID}))
 		}
 	}
@@ -242,6 +249,9 @@ func nextMoveAttempt(f *fsm.MoveFailure) time.Duration {
 // movesOffDrainedNodes returns the moves that would empty the drained nodes, without their targets. The volumes of one
 // worker or group move together. Those of each_node instances and of pinned or paused workers stay.
 func movesOffDrainedNodes(v fsm.View) (moves []fsm.Transfer) {
+	if !slices.ContainsFunc(v.Roster().All(), (*fsm.Node).IsOnlyDraining) {
+		return nil
+	}
 	together := make(map[string]*fsm.Transfer) // by node, and worker or unused volume
 	for _, volume := range v.Volumes() {
 		home := v.Roster().Node(volume.Home)

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
@@ -19,8 +20,12 @@ func homesToAvoid(v fsm.View, r tree.Request) (nodes []string) {
 			nodes = append(nodes, n.ID)
 		}
 	}
-	for path, names := range v.VolumesByPath() { // order-free: sorted below
-		volume, exists := v.Volume(names[0])
+	others := v.VolumeUsersKeptApart()
+	if len(r.Placement.ApartFrom) > 0 {
+		others = slices.AppendSeq(others[:0], maps.Keys(v.VolumesByPath())) // order-free: the result is sorted
+	}
+	for _, path := range others {
+		volume, exists := v.Volume(v.VolumesByPath()[path][0])
 		if !exists || path == r.Path {
 			continue
 		}

@@ -401,6 +401,8 @@ func TestLimitOfVolumes(t *testing.T) {
 		}
 		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &parsed}
 	}
-	c.expectRefusal(applyReplicas(fsm.MaxVolumes-1), "limit of 1000 volumes")
+	c.expectRefusal(applyReplicas(999), "limit of 1000 volumes")
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	c.expectRefusal(applyReplicas(fsm.MaxVolumes-1), "limit of 20000 volumes")
 	c.Apply(applyReplicas(fsm.MaxVolumes - 2))
 }

@@ -54,7 +54,7 @@ func (c *Coordinator) Import(ctx context.Context, name, node string, replace boo
 	if err != nil {
 		return fmt.Errorf("%w: the archive of %s was sent, but its import was not confirmed (%v)", cluster.ErrUncertain, name, err)
 	}
-	if !slices.ContainsFunc(s.volumes.volumes, func(v fsm.Volume) bool { return v.Generation == transfer.Generation }) {
+	if !slices.ContainsFunc(s.volumes.volumes, func(v *fsm.Volume) bool { return v.Generation == transfer.Generation }) {
 		return t.importEndedError(name, owner)
 	}
 	return nil

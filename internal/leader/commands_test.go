@@ -50,7 +50,7 @@ func TestWhichTransfersWaitForACommand(t *testing.T) {
 			if test.isLost {
 				f.lose("n1")
 			}
-			volumes := &volumeState{volumes: []fsm.Volume{{Name: test.volume, Home: "n1"}}}
+			volumes := &volumeState{volumes: []*fsm.Volume{{Name: test.volume, Home: "n1"}}}
 			restore := fsm.Transfer{Kind: fsm.TransferRestore, Volumes: []string{test.volume}, From: "n2", To: "n3"}
 			s := &situation{roster: f.M.Roster(), volumes: volumes}
 			if got := leader.isHeldByCommand(s, restore); got != test.want {

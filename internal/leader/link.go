@@ -48,6 +48,10 @@ type assignment struct {
 	urgent bool
 }
 
+func (a assignment) equals(b assignment) bool {
+	return a.alive == b.alive && a.boot == b.boot && a.urgent == b.urgent && a.plan.Equal(b.plan)
+}
+
 // link sends plans to one store, and publishes its status. It has a goroutine only while there is something to do.
 type link struct {
 	t    *term
@@ -79,7 +83,7 @@ func newLink(t *term, id string) *link { return &link{t: t, id: id, wake: make(c
 // volumePlan returns the part of the node's plan that is about volumes.
 func (l *link) volumePlan(s *situation) plan.Volumes {
 	if l.volumesState != s.volumes || l.volumesRoster != s.roster {
-		l.volumes, l.volumesState, l.volumesRoster = s.volumes.planFor(l.id, s.roster, l.t.c.cfg.Unseal), s.volumes, s.roster
+		l.volumes, l.volumesState, l.volumesRoster = s.volumes.planFor(l.id, s.roster, l.t.c.cfg.Unseal, l.volumes), s.volumes, s.roster
 		l.volumes.Released = l.t.releases.planFor(l.id, s.volumes)
 	}
 	return l.volumes
@@ -94,7 +98,7 @@ func (l *link) setAssignment(next assignment) {
 		l.cancel() // a call to a node that is gone may hang
 	}
 	l.mu.Unlock()
-	if !reflect.DeepEqual(previous, next) {
+	if !previous.equals(next) {
 		wait.Wake(l.wake)
 		l.start()
 	}
@@ -221,7 +225,7 @@ func (l *link) sendPlan(ctx context.Context, client *store.Client) bool {
 		return false
 	}
 	p.Version.Seq = l.sent.Version.Seq
-	if p.Version.Seq == 0 || !reflect.DeepEqual(p, l.sent) {
+	if p.Version.Seq == 0 || !p.Equal(l.sent) {
 		p.Version.Seq = l.t.lastSeq.Add(1)
 		l.recordSending(p)
 	}
@@ -238,7 +242,7 @@ func (l *link) sendPlan(ctx context.Context, client *store.Client) bool {
 func (l *link) isOutdated() bool {
 	p := l.assignment().plan
 	p.Version.Seq = l.sent.Version.Seq
-	return !reflect.DeepEqual(p, l.sent)
+	return !p.Equal(l.sent)
 }
 
 // pollResult is the answer to a long poll.

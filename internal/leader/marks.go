@@ -39,6 +39,9 @@ func unrecordedMarks(s *situation) []fsm.VolumeMark {
 			continue
 		}
 		for _, c := range st.report.Copies {
+			if c.Mark == 0 {
+				continue
+			}
 			if v := s.volumes.find(c.Name); v.Home == node && v.Generation == c.Generation && v.Mark < c.Mark {
 				marks[c.Name] = fsm.VolumeMark{Name: c.Name, Generation: c.Generation, Mark: c.Mark}
 			}

@@ -52,8 +52,8 @@ func TestOnlyFilesThatAChildNeedsNowAreUrgent(t *testing.T) {
 func TestPlanNamesVolumesWhoseHomeIsDown(t *testing.T) {
 	f := newFixture(t, 3)
 	f.lose("n2")
-	state := volumeState{volumes: []fsm.Volume{{Name: "shop/a", Home: "n3"}, {Name: "shop/b", Home: "n2"}, {Name: "shop/c", Home: "unknown"}}}
-	if got := state.planFor("n1", f.situation().roster, nil).HomeIsDown; !slices.Equal(got, []string{"shop/b", "shop/c"}) {
+	state := volumeState{volumes: []*fsm.Volume{{Name: "shop/a", Home: "n3"}, {Name: "shop/b", Home: "n2"}, {Name: "shop/c", Home: "unknown"}}}
+	if got := state.planFor("n1", f.situation().roster, nil, plan.Volumes{}).HomeIsDown; !slices.Equal(got, []string{"shop/b", "shop/c"}) {
 		t.Errorf("the plan names %q", got)
 	}
 }
@@ -210,7 +210,7 @@ func TestPlansOfAMove(t *testing.T) {
 	f := movingFixture(t)
 	f.wantPlans("n1:a n2:a n3:a n4:a n5:a")
 	s := f.situation()
-	source, target := s.volumes.planFor("n4", s.roster, nil), s.volumes.planFor("n5", s.roster, nil)
+	source, target := s.volumes.planFor("n4", s.roster, nil, plan.Volumes{}), s.volumes.planFor("n5", s.roster, nil, plan.Volumes{})
 	if !source.All[0].Here || len(source.Incoming) > 0 || source.Outgoing[0].Peer.ID != "n5" || source.LastGeneration != 2 {
 		t.Errorf("the source has %+v", source)
 	}

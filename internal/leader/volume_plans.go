@@ -15,7 +15,7 @@ import (
 
 // volumeState is the replicated state of volumes. It is immutable.
 type volumeState struct {
-	volumes   []fsm.Volume
+	volumes   []*fsm.Volume
 	transfers []fsm.Transfer
 	removed   []fsm.RemovedVolume
 	last      uint64
@@ -26,7 +26,7 @@ type volumeState struct {
 
 // readVolumes returns the current state of volumes. It returns previous if nothing has changed.
 func readVolumes(v fsm.View, previous *volumeState) *volumeState {
-	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
+	s := volumeState{volumes: v.VolumeRecords(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
 	s.backups = readBackups(v)
 	sameLists := s.backups.isSame(&previous.backups) && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
 	if sameLists && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
@@ -45,17 +45,17 @@ func movingPrograms(v fsm.View) map[uint64][]*tree.Program {
 	if len(v.Transfers()) == 0 {
 		return nil
 	}
-	volumes, programs := volumestatus.Describe(v), make(map[uint64][]*tree.Program)
+	programs := make(map[uint64][]*tree.Program)
 	for _, t := range v.Transfers() {
 		if t.Kind != fsm.TransferMove && t.Kind != fsm.TransferRestore {
 			continue
 		}
-		first := volumes.Find(t.Volumes[0])
-		users := first.Users[:min(1, len(first.Users))]
-		if first.Group != nil {
+		users := volumestatus.ListUsers(v, t.Volumes[0])
+		users = users[:min(1, len(users))]
+		if v.VolumeGroup(t.Volumes[0]) != nil {
 			users = v.VolumeUsers(t.Volumes...)
 		}
-		owner, seen := v.Tree(tree.TreeName(first.Name)), make(map[string]bool)
+		owner, seen := v.Tree(tree.TreeName(t.Volumes[0])), make(map[string]bool)
 		for _, user := range users {
 			if child := cmp.Or(owner.Kin(user), user); !seen[child] {
 				seen[child], programs[t.Generation] = true, append(programs[t.Generation], owner.Program(user))
@@ -69,11 +69,11 @@ func (s *volumeState) isUsed() bool { return len(s.volumes)+len(s.transfers)+len
 
 // find returns the volume with a full name, or the zero value.
 func (s *volumeState) find(name string) fsm.Volume {
-	i, exists := slices.BinarySearchFunc(s.volumes, name, func(v fsm.Volume, name string) int { return strings.Compare(v.Name, name) })
+	i, exists := slices.BinarySearchFunc(s.volumes, name, func(v *fsm.Volume, name string) int { return strings.Compare(v.Name, name) })
 	if !exists {
 		return fsm.Volume{}
 	}
-	return s.volumes[i]
+	return *s.volumes[i]
 }
 
 func (s *volumeState) hasTransfer(generation uint64) bool {
@@ -86,7 +86,7 @@ func (s *volumeState) usedBy(p program) (volumes []fsm.Volume) {
 		name := wanted.FullName(tree.TreeName(p.path), "")
 		for _, v := range s.volumes {
 			if paths.IsWithin(v.Name, name) {
-				volumes = append(volumes, v)
+				volumes = append(volumes, *v)
 			}
 		}
 	}
@@ -114,19 +114,17 @@ func (s *volumeState) involvedNodes() map[string]bool {
 	return ids
 }
 
-// planFor returns the part of a node's plan that is about volumes.
-func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) plan.Volumes {
+// planFor returns the part of a node's plan that is about volumes. It reuses the long lists of previous if they are unchanged.
+func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer, previous plan.Volumes) plan.Volumes {
 	p := plan.Volumes{LastGeneration: s.last}
+	p.All = convertList(s.volumes, previous.All, func(v *fsm.Volume) plan.Volume { return volumeFor(node, v) })
+	p.Removed = convertList(s.removed, previous.Removed, func(v fsm.RemovedVolume) plan.Volume { return plan.Volume{Name: v.Name, ID: v.ID} })
 	for _, v := range s.volumes {
-		p.All = append(p.All, volumeFor(node, v))
 		p.IsStandby = p.IsStandby || v.Mirror.HasImage() && v.Mirror.Standby == node
 		p.RecordsMarks = p.RecordsMarks || v.Home == node
 		if volumestatus.AvailabilityOn(roster.Node(v.Home)) != volumestatus.Available {
 			p.HomeIsDown = append(p.HomeIsDown, v.Name)
 		}
-	}
-	for _, v := range s.removed {
-		p.Removed = append(p.Removed, plan.Volume{Name: v.Name, ID: v.ID})
 	}
 	for _, t := range s.transfers {
 		t.Volumes = s.copiedVolumes(t)
@@ -146,7 +144,26 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) 
 	return p
 }
 
-func volumeFor(node string, v fsm.Volume) plan.Volume {
+// convertList returns the result of convert for each record. It returns previous if that has the same elements.
+func convertList[Record any](records []Record, previous []plan.Volume, convert func(Record) plan.Volume) []plan.Volume {
+	if len(records) == 0 {
+		return nil
+	}
+	same := 0
+	for same < min(len(records), len(previous)) && previous[same] == convert(records[same]) {
+		same++
+	}
+	if same == len(records) {
+		return previous[:same]
+	}
+	all := append(make([]plan.Volume, 0, len(records)), previous[:same]...)
+	for i := same; i < len(records); i++ {
+		all = append(all, convert(records[i]))
+	}
+	return all
+}
+
+func volumeFor(node string, v *fsm.Volume) plan.Volume {
 	p := plan.Volume{Name: v.Name, ID: v.ID, Generation: v.Generation, Here: v.Home == node, Created: v.Created}
 	if p.Here {
 		p.Mark, p.AcceptsOlder = v.Mark, v.AcceptsOlder
@@ -162,7 +179,7 @@ func transferFor(t fsm.Transfer, all []plan.Volume, other *fsm.Node) plan.Transf
 	}
 	for _, name := range t.Volumes {
 		volume := plan.Volume{Name: name, ID: t.Generation}
-		if i := slices.IndexFunc(all, func(v plan.Volume) bool { return v.Name == name }); i >= 0 {
+		if i, exists := slices.BinarySearchFunc(all, volume, plan.Volume.Compare); exists {
 			volume = all[i]
 		}
 		p.Volumes = append(p.Volumes, volume)

@@ -25,6 +25,12 @@ func (t *Tree) WaitsForEarlyCopy(path string) bool {
 	return n != nil && t.updates.waitsForEarlyCopy(n)
 }
 
+// AsksForMirror reports whether the worker at path has the key mirror, or gets it with an update for which it waits.
+func (t *Tree) AsksForMirror(path string) bool {
+	n := t.nodes.byPath[path]
+	return n != nil && n.isWorker() && (n.spec.Program.Mirror > 0 || n.nextSpec != nil && n.nextSpec.Program.Mirror > 0)
+}
+
 // MirrorAfterUpdate returns the size of the mirror that the worker at path asks for one of its volumes, once it has had the
 // update that it may be waiting for.
 func (t *Tree) MirrorAfterUpdate(path, volume string) int64 {

@@ -79,9 +79,9 @@ func (l List) Find(name string) Status {
 // after the View.
 func Describe(v fsm.View) List {
 	byName := make(map[string]Status)
-	for _, volume := range v.Volumes() {
+	for _, volume := range v.VolumeRecords() {
 		home := v.Roster().Node(volume.Home)
-		byName[volume.Name] = Status{Volume: volume, HomeNode: home, Availability: AvailabilityOn(home)}
+		byName[volume.Name] = Status{Volume: *volume, HomeNode: home, Availability: AvailabilityOn(home)}
 	}
 	for _, t := range v.Transfers() {
 		for _, name := range t.Volumes {
@@ -108,6 +108,13 @@ func Describe(v fsm.View) List {
 		all = append(all, s)
 	}
 	return all
+}
+
+// ListUsers returns Status.Users for one volume.
+func ListUsers(v fsm.View, name string) []string {
+	users := v.VolumeUsers(name)
+	sortByRevision(v, users)
+	return users
 }
 
 // WhyRetryIsAwaited is the reason that decide.WhyVolumeStays gives if nothing but a failed move keeps a volume on its

@@ -30,6 +30,9 @@ const (
 	maxScopedLeftBackups = 100
 	maxScopedSecrets     = 100
 	maxScopedSecretBytes = 1 << 20
+	// volumesPerName is added to maxScopedVolumes for each name that a pool with volumes may have. Only an administrator of
+	// the cluster can allow more than maxScopedWorkers names.
+	volumesPerName = 2
 )
 
 // Holdings is what one tree has in the cluster. The tree itself need not exist.
@@ -37,19 +40,38 @@ type Holdings struct {
 	// File is the current tree file, and Rollback is the file that a failed update would restore. Both may be nil.
 	File, Rollback *tree.Spec
 	Scaled         []tree.Scaled
-	// Names has the names in each named pool, by path. A change of names needs them only if its pool has volumes.
+	// Names has the names in each named pool, by path. A change of names needs them only during an update.
 	Names map[string][]string
 	// Leaving is the number of removed children that have not stopped yet.
 	Leaving int
 	// Nodes are the nodes of the cluster, for each_node.
 	Nodes []tree.Member
-	// Volumes are the full names of the volumes that exist, are being created, or that a worker needs.
-	Volumes []string
+	// Volumes are the full names of the volumes that exist, are being created, or that a worker needs. Those that Existing
+	// counts may be left out.
+	Volumes  []string
+	Existing ExistingVolumes
 	// BackedUp are the volumes that have a backup on a node. LeftBackups counts the backups whose volumes no longer exist.
 	BackedUp    []string
 	LeftBackups int
 	// Secrets has the size of each secret's value, by name.
 	Secrets map[string]int
+}
+
+// ExistingVolumes describes the volumes of a tree without listing them, since there may be thousands. The zero value has none.
+type ExistingVolumes struct {
+	Count int
+	Has   func(name string) bool
+}
+
+// countWith returns the number of the existing volumes and the given volumes together.
+func (e ExistingVolumes) countWith(names map[string]bool) int {
+	count := e.Count
+	for name := range names { // order-free: a sum
+		if e.Count == 0 || !e.Has(name) {
+			count++
+		}
+	}
+	return count
 }
 
 // Change is what a request would do to a tree. One of the first six fields is set.
@@ -105,7 +127,7 @@ func (h Holdings) CheckShares(c Change) string {
 	// Until the change has taken effect, the current file can still create its volumes.
 	volumes := make(map[string]bool)
 	h.addVolumes(volumes)
-	before := len(volumes)
+	before := h.Existing.countWith(volumes)
 	if c.Add != nil { // the size has counted the pool at its max
 		next.Names = map[string][]string{c.Add.Path: c.Add.Names}
 	}
@@ -113,11 +135,26 @@ func (h Holdings) CheckShares(c Change) string {
 	if c.Import != "" {
 		volumes[c.Import] = true
 	}
-	if len(volumes) > max(before, maxScopedVolumes) {
+	after, share := h.Existing.countWith(volumes), next.shareOfVolumes()
+	if after > max(before, share) {
 		return fmt.Sprintf("would have %d volumes, counting those of each instance and unused ones, and its share is %d; "+
-			"`selfware-node volumes remove` frees an unused volume", len(volumes), maxScopedVolumes)
+			"`selfware-node volumes remove` frees an unused volume", after, share)
 	}
 	return ""
+}
+
+// shareOfVolumes returns how many volumes the tree may have.
+func (h Holdings) shareOfVolumes() int {
+	share := maxScopedVolumes
+	if h.File == nil {
+		return share
+	}
+	for _, worker := range workersIn(h.File.Name, h.File.Children) {
+		if worker.Pool != nil && worker.Pool.Named {
+			share += worker.Pool.Max * min(len(worker.Program.Volumes), volumesPerName)
+		}
+	}
+	return share
 }
 
 // scaledAfter returns h.Scaled as it is after a scale.

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"time"
 
@@ -22,6 +23,16 @@ type Plan struct {
 // IsEmpty reports whether the plan asks nothing of a node that has no store.
 func (p *Plan) IsEmpty() bool {
 	return !p.HasVolumesHere() && !p.Volumes.IsStandby && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing)+len(p.Volumes.Backups) == 0
+}
+
+// Equal reports whether two plans are the same. It is quick even if they have many volumes.
+func (p Plan) Equal(other Plan) bool {
+	a, b := &p.Volumes, &other.Volumes
+	if !slices.Equal(a.All, b.All) || !slices.Equal(a.Backups, b.Backups) || !slices.Equal(a.HomeIsDown, b.HomeIsDown) {
+		return false
+	}
+	a.All, a.Backups, a.HomeIsDown = b.All, b.Backups, b.HomeIsDown // DeepEqual skips slices that share their elements
+	return reflect.DeepEqual(p, other)
 }
 
 // HasVolumesHere reports whether the node is the home of a volume.
@@ -76,7 +87,7 @@ type Wanted struct {
 	Workers []string `cbor:"workers,omitempty"`
 }
 
-// Volumes is the part of a Plan that is about volumes.
+// Volumes is the part of a Plan that is about volumes. A leader sorts All and Backups by name.
 type Volumes struct {
 	// All lists every volume of the cluster, so that the node can tell which of its copies are outdated.
 	All     []Volume `cbor:"all,omitempty"`
@@ -111,6 +122,9 @@ type Volume struct {
 	// Created is fsm.Volume.Created. In Volumes.Backups, it is the instant of the backup.
 	Created tree.WallTime `cbor:"created,omitempty"`
 }
+
+// Compare orders volumes by name.
+func (v Volume) Compare(other Volume) int { return cmp.Compare(v.Name, other.Name) }
 
 // TransferKind is fsm.TransferKind.
 type TransferKind string
@@ -244,6 +258,9 @@ type Copy struct {
 	Generation uint64 `cbor:"generation,omitempty"`
 	Mark       uint64 `cbor:"mark,omitempty"`
 }
+
+// Compare orders copies by name, as Report.Copies has them.
+func (c Copy) Compare(other Copy) int { return cmp.Compare(c.Name, other.Name) }
 
 // Orphan is a copy of one of the plan's volumes that another node has left in this store, usually because the machine
 // has joined again with a new data dir.

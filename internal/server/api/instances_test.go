@@ -50,7 +50,7 @@ func TestTokenForOneTreeChangesNames(t *testing.T) {
 func TestVolumesOfNamesHaveAShare(t *testing.T) {
 	w := newFilesWorld(t, 1)
 	admin := w.grantShop(access.Admin)
-	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(500, "volumes: [data]"))})
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(150, "volumes: [a, b, c, d]"))})
 	var names []string
 	for i := range 100 {
 		names = append(names, fmt.Sprintf(`"n%d"`, i))
@@ -58,10 +58,10 @@ func TestVolumesOfNamesHaveAShare(t *testing.T) {
 	if code, body := admin("POST", "/v1/instances", `{"path":"shop/tenants","add":[`+strings.Join(names, ",")+`]}`); code != 200 {
 		t.Fatalf("up to the share: %d %s", code, body)
 	}
-	if code, body := admin("POST", "/v1/instances", `{"path":"shop/tenants","add":["more"]}`); code != 403 || !strings.Contains(body, "101 volumes") {
+	if code, body := admin("POST", "/v1/instances", `{"path":"shop/tenants","add":["more"]}`); code != 403 || !strings.Contains(body, "404 volumes") {
 		t.Errorf("one more name: %d %s", code, body)
 	}
-	if code, body := admin("PUT", "/v1/trees/shop", shopWithTenants(500, "volumes: [data, cache]")); code != 403 || !strings.Contains(body, "200 volumes") {
+	if code, body := admin("PUT", "/v1/trees/shop", shopWithTenants(150, "volumes: [a, b, c, d, e]")); code != 403 || !strings.Contains(body, "500 volumes") {
 		t.Errorf("one more volume for each name: %d %s", code, body)
 	}
 }

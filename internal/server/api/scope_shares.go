@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -205,8 +206,12 @@ func (s *Server) checkShares(name string, change fields.Change) error {
 	var has fields.Holdings
 	s.cluster.Machine().View(func(v fsm.View) {
 		has = holdingsOf(v, name)
-		if t := v.Tree(name); t != nil && (change.Add == nil || poolHasVolumes(v, change.Add.Path)) { // most adds need no copy of the pool
+		// Unless an update is under way, the names have or wait for all their volumes. So most adds need no copy of the pool.
+		if t := v.Tree(name); t != nil && (change.Add == nil || has.Rollback != nil && poolHasVolumes(v, change.Add.Path)) {
 			has.Names = t.AllNames()
+		}
+		if change.Remove != "" {
+			addBackupsOf(v, name, &has)
 		}
 	})
 	has.Volumes = append(has.Volumes, imports...)
@@ -228,16 +233,28 @@ func holdingsOf(v fsm.View, name string) fields.Holdings {
 			has.Nodes = append(has.Nodes, tree.Member{ID: n.ID, Name: n.Name, Labels: n.Labels})
 		}
 	}
-	for _, volume := range v.Volumes() {
-		has.Volumes = append(has.Volumes, volume.Name)
-	}
+	volumes := v.VolumeRecords()
+	has.Existing = fields.ExistingVolumes{Count: v.CountVolumesOf(name), Has: func(name string) bool {
+		_, exists := slices.BinarySearchFunc(volumes, name, func(v *fsm.Volume, name string) int { return strings.Compare(v.Name, name) })
+		return exists
+	}}
 	for _, transfer := range v.Transfers() {
 		has.Volumes = append(has.Volumes, transfer.Volumes...)
 	}
-	for _, names := range v.VolumesByPath() { // a worker may still have the volumes of an earlier revision
-		has.Volumes = append(has.Volumes, names...)
+	for _, path := range v.UnsettledVolumeUsers() { // a worker may still need the volumes of an earlier revision
+		has.Volumes = append(has.Volumes, v.VolumesByPath()[path]...)
 	}
 	has.Volumes = slices.DeleteFunc(has.Volumes, func(volume string) bool { return tree.TreeName(volume) != name })
+	for _, secret := range v.Secrets() {
+		if tree.TreeName(secret.Name) == name && !tree.IsEncryptedName(secret.Name) {
+			has.Secrets[secret.Name] = len(secret.Data) - sealOverhead
+		}
+	}
+	return has
+}
+
+// addBackupsOf fills in the backups of a tree.
+func addBackupsOf(v fsm.View, name string, has *fields.Holdings) {
 	for _, c := range v.BackupCopies() {
 		switch volume, _ := v.Volume(c.Volume); {
 		case tree.TreeName(c.Volume) != name:
@@ -247,10 +264,4 @@ func holdingsOf(v fsm.View, name string) fields.Holdings {
 			has.LeftBackups++
 		}
 	}
-	for _, secret := range v.Secrets() {
-		if tree.TreeName(secret.Name) == name && !tree.IsEncryptedName(secret.Name) {
-			has.Secrets[secret.Name] = len(secret.Data) - sealOverhead
-		}
-	}
-	return has
 }

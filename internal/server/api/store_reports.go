@@ -72,10 +72,9 @@ func describeOrphans(v fsm.View, node string, orphans []plan.Orphan) (all []disk
 
 // findCopy returns what the node of a volume has reported about it, or the zero value.
 func findCopy(reports map[string]plan.Report, volume fsm.Volume) plan.Copy {
-	for _, c := range reports[volume.Home].Copies {
-		if c.Name == volume.Name {
-			return c
-		}
+	copies := reports[volume.Home].Copies
+	if i, found := slices.BinarySearchFunc(copies, plan.Copy{Name: volume.Name}, plan.Copy.Compare); found {
+		return copies[i]
 	}
 	return plan.Copy{}
 }

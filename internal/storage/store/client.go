@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -23,11 +24,12 @@ type Client struct {
 	urgent bool
 	// readsAllTrees is set by ReadingAllTrees.
 	readsAllTrees bool
+	shared        *sharedLists
 }
 
 // NewClient returns a client that reaches a store through dial. The other end must call SetCaller.
 func NewClient(dial func(ctx context.Context) (net.Conn, error)) *Client {
-	return &Client{transport: &http.Transport{
+	return &Client{shared: new(sharedLists), transport: &http.Transport{
 		DialContext:         func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
 		DisableCompression:  true,
 		MaxIdleConnsPerHost: 4,
@@ -39,15 +41,37 @@ func NewClient(dial func(ctx context.Context) (net.Conn, error)) *Client {
 func (c *Client) Close() { c.transport.CloseIdleConnections() }
 
 // SendPlan gives the store a plan, and returns its report once the plan is in effect. If the store ignored the plan,
-// Report.Plan is the newer version that it follows.
+// Report.Plan is the newer version that it follows. The caller must modify neither the plan nor Report.Copies.
 func (c *Client) SendPlan(ctx context.Context, p plan.Plan) (plan.Report, error) {
-	return postMessage[plan.Report](ctx, c, pathPlan, p)
+	base, known := c.shared.get()
+	c.shared.setPlan(nil)
+	request, path := planMessage{Plan: p, KnownCopies: known.id}, pathPlan
+	if base != nil {
+		request.abridge(base)
+		path = pathPlanChanges
+	}
+	answer, err := postMessage[reportMessage](ctx, c, path, request)
+	if base != nil && errors.Is(err, ErrNotFound) { // the store has restarted, or has had a plan from another leader
+		answer, err = postMessage[reportMessage](ctx, c, pathPlan, planMessage{Plan: p, KnownCopies: known.id})
+	}
+	if err != nil {
+		return plan.Report{}, err
+	}
+	if answer.CopiesID != 0 && answer.Plan == p.Version {
+		c.shared.setPlan(&p)
+	}
+	return c.shared.completeReport(answer, known)
 }
 
 // WaitReport returns the store's report as soon as it differs from last, and at the latest after PollTime. With the zero
 // Report it returns at once.
 func (c *Client) WaitReport(ctx context.Context, last plan.Report) (plan.Report, error) {
-	return postMessage[plan.Report](ctx, c, pathReport, knownReport{Run: last.Run, Seq: last.Seq, Plan: last.Plan})
+	_, known := c.shared.get()
+	answer, err := postMessage[reportMessage](ctx, c, pathReport, knownReport{Run: last.Run, Seq: last.Seq, Plan: last.Plan, KnownCopies: known.id})
+	if err != nil {
+		return plan.Report{}, err
+	}
+	return c.shared.completeReport(answer, known)
 }
 
 // postMessage sends a message and returns the answer.

@@ -11,10 +11,14 @@ import (
 )
 
 func (s *Store) servePlan(w http.ResponseWriter, r *http.Request) error {
-	p, err := readMessage[plan.Plan](r.Body)
+	m, err := readMessage[planMessage](r.Body)
+	if err == nil && r.URL.Path == pathPlanChanges {
+		err = s.completePlan(&m)
+	}
 	if err != nil {
 		return err
 	}
+	p := m.Plan
 	for _, wanted := range p.Folders {
 		if err := checkFolderName(wanted.Folder); err != nil {
 			return err
@@ -22,7 +26,7 @@ func (s *Store) servePlan(w http.ResponseWriter, r *http.Request) error {
 	}
 	s.followPlan(p)
 	s.setImageLacks(findImageLacks(r.Context(), s.config.Node, p))
-	return writeMessage(w, s.currentReport())
+	return writeMessage(w, s.sentCopies.abridge(s.currentReport(), m.KnownCopies))
 }
 
 // imageCheckTimeout limits how long the answer to a plan waits for Node.FindImageLacks.
@@ -58,6 +62,7 @@ func (s *Store) followPlan(p plan.Plan) {
 	if order < 0 {
 		return
 	}
+	s.lastPlan = &p
 	s.volumes.SetPlan(p.Version, p.Volumes)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -114,7 +119,7 @@ func (s *Store) serveReport(w http.ResponseWriter, r *http.Request) error {
 	if err := context.Cause(r.Context()); err != nil {
 		return err
 	}
-	return writeMessage(w, s.currentReport())
+	return writeMessage(w, s.sentCopies.abridge(s.currentReport(), known.KnownCopies))
 }
 
 // awaitState calls holds under s.mu after each change of the report, and returns whether it became true in time.

@@ -48,7 +48,7 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // isUrgent reports whether a child or a caller with a time limit may be waiting for the answer to a request.
 func isUrgent(r *http.Request) bool {
-	urgent := []string{pathPlan, pathReport, pathVolumeUse, pathCommands, pathRoom}
+	urgent := []string{pathPlan, pathPlanChanges, pathReport, pathVolumeUse, pathCommands, pathRoom}
 	return slices.Contains(urgent, r.URL.Path) || r.Header.Get(headerUrgent) != ""
 }
 
@@ -69,7 +69,7 @@ func (s *Store) serveRoute(w http.ResponseWriter, r *http.Request, caller Caller
 		return errorf(ErrBadInput, "the routes of a store take only POST")
 	}
 	switch r.URL.Path {
-	case pathPlan:
+	case pathPlan, pathPlanChanges:
 		return s.servePlan(w, r)
 	case pathReport:
 		return s.serveReport(w, r)

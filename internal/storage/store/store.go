@@ -48,6 +48,9 @@ type Store struct {
 
 	// planMu makes the folders and the volumes change to a plan together. It is taken before mu.
 	planMu sync.Mutex
+	// lastPlan is the plan that the store follows, or nil. planMu guards it.
+	lastPlan   *plan.Plan
+	sentCopies sentCopies
 
 	mu      sync.Mutex
 	version plan.Version

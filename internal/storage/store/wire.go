@@ -17,6 +17,7 @@ const PollTime = 20 * time.Second
 // The routes of a store. All take POST.
 const (
 	pathPlan          = "/v1/plan"
+	pathPlanChanges   = "/v1/plan-changes"
 	pathReport        = "/v1/report"
 	pathVolumeUse     = "/v1/volume-use"
 	pathCommands      = "/v1/volumes-of-commands"
@@ -42,6 +43,8 @@ type knownReport struct {
 	Run  uint64       `cbor:"run"`
 	Seq  uint64       `cbor:"seq"`
 	Plan plan.Version `cbor:"plan"`
+	// KnownCopies is the reportMessage.CopiesID of the copies that the caller has, or 0.
+	KnownCopies uint64 `cbor:"known_copies,omitempty"`
 }
 
 // volumeUse lists the folders of volumes on which a worker has started or exited.

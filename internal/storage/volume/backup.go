@@ -260,7 +260,7 @@ func (j *job) listSources(at tree.WallTime) (sources []restic.Source, err error)
 		}
 		source := restic.Source{Dir: j.dir(v), Entries: []string{dataFolder}}
 		source.SharesFilesWith = restic.Snapshot{Volume: v.Name, Backup: restic.NameInCluster(cluster, s.SharesFilesWith), At: s.BaseAt}
-		created := j.m.currentPlan().current[v.Name].Created // if the volume has been removed, s.ID alone tells it apart
+		created := j.m.currentPlan().current(v.Name).Created // if the volume has been removed, s.ID alone tells it apart
 		source.Snapshot = restic.Snapshot{
 			Volume: v.Name, Identity: restic.VolumeIdentity(cluster, s.ID, created), Backup: restic.NameInCluster(cluster, s.Generation),
 			Volumes: len(j.transfer.Volumes), Bytes: s.Instant.Bytes, At: cmp.Or(at, s.Instant.At),

@@ -51,7 +51,7 @@ func (p Place) listBackups() (copies []backupCopy) {
 
 // isRecorded reports whether the plan has this copy as the backup of its volume.
 func (p *indexedPlan) isRecorded(c backupCopy) bool {
-	return slices.ContainsFunc(p.Backups, func(b plan.Volume) bool { return b.Name == c.name && b.ID == c.id && b.Generation == c.number })
+	return slices.ContainsFunc(findByName(p.Backups, c.name), func(b plan.Volume) bool { return b.ID == c.id && b.Generation == c.number })
 }
 
 // findRestored returns the names of the volumes that a restore is about to take from a backup. A plan may have dropped that
@@ -83,7 +83,7 @@ func (m *Manager) findSpare(v plan.Volume, number uint64) string {
 }
 
 // discardOldBackups deletes the folders that are neither a recorded backup nor the spare of one.
-func (m *Manager) discardOldBackups(p *indexedPlan) (err error) {
+func (m *Manager) discardOldBackups(p *indexedPlan, f focus) (err error) {
 	m.diskMu.Lock()
 	defer m.diskMu.Unlock()
 	all := m.cfg.Place.listBackups()
@@ -92,7 +92,7 @@ func (m *Manager) discardOldBackups(p *indexedPlan) (err error) {
 	}
 	restored, hasSpare := m.cfg.Place.findRestored(), make(map[plan.Volume]bool)
 	for _, c := range all {
-		if p.isRecorded(c) || c.number > p.LastGeneration || restored[c.name] || m.hasJob(c.number) || c.isBeingExported() {
+		if !f.has(c.name) || p.isRecorded(c) || c.number > p.LastGeneration || restored[c.name] || m.hasJob(c.number) || c.isBeingExported() {
 			continue
 		}
 		s, stampErr := readStamp(c.dir)
@@ -102,8 +102,8 @@ func (m *Manager) discardOldBackups(p *indexedPlan) (err error) {
 			continue
 		}
 		volume := plan.Volume{Name: c.name, ID: c.id}
-		hasRecorded := slices.ContainsFunc(p.Backups, func(b plan.Volume) bool { return b.Name == c.name && b.ID == c.id })
-		if !hasSpare[volume] && p.current[c.name].ID == c.id && (hasRecorded || isUnfinished && wasChangedWithin(c.dir, keepUnfinished)) {
+		hasRecorded := slices.ContainsFunc(findByName(p.Backups, c.name), func(b plan.Volume) bool { return b.ID == c.id })
+		if !hasSpare[volume] && p.current(c.name).ID == c.id && (hasRecorded || isUnfinished && wasChangedWithin(c.dir, keepUnfinished)) {
 			hasSpare[volume] = true
 			continue
 		}
@@ -124,9 +124,12 @@ func checkBackup(dir string) error {
 	return cmp.Or(stampErr, dataErr)
 }
 
-// inspectBackups returns Report.MissingBackups and Report.Notices.
-func (p Place) inspectBackups(planned *indexedPlan) (missing []uint64, notices []notice.Notice) {
+// inspectBackups returns Report.MissingBackups and Report.Notices. Outside the focus it checks only the backups in wereMissing.
+func (p Place) inspectBackups(planned *indexedPlan, f focus, wereMissing []uint64) (missing []uint64, notices []notice.Notice) {
 	for _, b := range planned.Backups {
+		if !f.has(b.Name) && !slices.Contains(wereMissing, b.Generation) {
+			continue
+		}
 		if err := checkBackup(p.backupDir(b.Name, b.ID, b.Generation)); err != nil {
 			missing = append(missing, b.Generation)
 			notices = append(notices, notice.Notice{Kind: notice.BackupMissing, Subject: b.Name, Detail: err.Error()})

@@ -56,5 +56,6 @@
 //   - The peer is unreachable or stalls: the last pass fails after 10 seconds, an earlier pass after 30.
 //   - A file cannot be read, or the disk lacks space or refuses a write: the transfer fails, and says so.
 //   - The home's disk is full: its volumes can still be sealed, marked, moved away and removed.
+//   - A copy is changed behind the store's back: a start notices at once, and the report within a minute (review.go).
 //   - An outdated plan arrives after a restart: it deletes and replaces nothing that a later plan has made.
 package volume

@@ -72,6 +72,8 @@ type Manager struct {
 	// diskMu is held while an installed copy is sealed, marked, replaced or retired.
 	diskMu     sync.Mutex
 	goroutines sync.WaitGroup
+	// reconciled belongs to the goroutine of Run.
+	reconciled focusTracker
 
 	mu       sync.Mutex
 	plan     *indexedPlan  // nil until the first plan
@@ -87,11 +89,36 @@ type Manager struct {
 	stranded strandedState
 }
 
-// indexedPlan is a plan with indexes. It is never modified.
+// indexedPlan is a plan whose All and Backups are sorted by name. It is never modified.
 type indexedPlan struct {
 	plan.Volumes
 	version plan.Version
-	current map[string]plan.Volume
+}
+
+// current returns the volume with a name, or the zero value.
+func (p *indexedPlan) current(name string) plan.Volume {
+	if found := findByName(p.All, name); len(found) > 0 {
+		return found[0]
+	}
+	return plan.Volume{}
+}
+
+// findByName returns the elements of a sorted list that have a name.
+func findByName(sorted []plan.Volume, name string) []plan.Volume {
+	first, _ := slices.BinarySearchFunc(sorted, plan.Volume{Name: name}, plan.Volume.Compare)
+	end := first
+	for end < len(sorted) && sorted[end].Name == name {
+		end++
+	}
+	return sorted[first:end]
+}
+
+// sortedByName returns the volumes in order. It does not modify its argument.
+func sortedByName(volumes []plan.Volume) []plan.Volume {
+	if slices.IsSortedFunc(volumes, plan.Volume.Compare) {
+		return volumes
+	}
+	return slices.SortedStableFunc(slices.Values(volumes), plan.Volume.Compare)
 }
 
 // New returns a Manager. It does not touch the disk.
@@ -113,10 +140,8 @@ func New(cfg Config) *Manager {
 // SetPlan gives the Manager a plan, and returns at once. A plan that is older than the last one is ignored. The caller
 // must not modify the plan afterwards.
 func (m *Manager) SetPlan(version plan.Version, volumes plan.Volumes) {
-	next := &indexedPlan{Volumes: volumes, version: version, current: make(map[string]plan.Volume, len(volumes.All))}
-	for _, v := range volumes.All {
-		next.current[v.Name] = v
-	}
+	next := &indexedPlan{Volumes: volumes, version: version}
+	next.All, next.Backups = sortedByName(volumes.All), sortedByName(volumes.Backups)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.plan != nil && version.Compare(m.plan.version) < 0 {
@@ -160,7 +185,8 @@ func (m *Manager) Report() Report {
 	r.Notices = slices.Concat(m.backups.notices, m.stranded.notices)
 	for i := range r.Copies {
 		c := &r.Copies[i]
-		c.Bytes, c.Generation, c.Mark = m.sizes[c.Name].bytes, m.marks.unrecorded[c.Name].generation, m.marks.unrecorded[c.Name].mark
+		unrecorded := m.marks.unrecorded[c.Name]
+		c.Bytes, c.Generation, c.Mark = m.sizes[c.Name].bytes, unrecorded.generation, unrecorded.mark
 	}
 	for _, j := range m.jobs {
 		if j.ctx.Err() == nil {

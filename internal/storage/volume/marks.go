@@ -55,7 +55,7 @@ func (m *Manager) AwaitMarks(ctx context.Context) {
 // recordedMark returns the mark that the plan has for a generation of a volume, or 0.
 func (m *Manager) recordedMark(name string, generation uint64) uint64 {
 	if p := m.currentPlan(); p != nil && p.isCurrentHere(name, generation) {
-		return p.current[name].Mark
+		return p.current(name).Mark
 	}
 	return 0
 }
@@ -64,6 +64,7 @@ func (m *Manager) recordedMark(name string, generation uint64) uint64 {
 func (m *Manager) runMarker(ctx context.Context) {
 	// The rounds follow the wall clock, so that the leader can record the marks of many nodes in one log entry.
 	round := time.Now().Truncate(markEvery)
+	var tracker focusTracker
 	for ctx.Err() == nil {
 		var untilNextRound time.Duration
 		if p := m.currentPlan(); p != nil {
@@ -71,7 +72,10 @@ func (m *Manager) runMarker(ctx context.Context) {
 				round = now
 				m.noteCurrentUse(ctx)
 			}
-			m.updateMarks(p)
+			f, next := tracker.nextFocus(p)
+			if err := m.updateMarks(p, f); err == nil {
+				tracker = next
+			}
 			if p.RecordsMarks {
 				untilNextRound = max(time.Until(round.Add(markEvery)), time.Millisecond)
 			}
@@ -87,14 +91,17 @@ func (m *Manager) noteCurrentUse(ctx context.Context) {
 	m.NoteUse(paths)
 }
 
-// updateMarks raises the marks of the volumes that were used or accepted, and reports those that p lacks.
-func (m *Manager) updateMarks(p *indexedPlan) {
+// updateMarks raises the marks of the volumes that were used or accepted, and reports those that p lacks. It logs its errors.
+func (m *Manager) updateMarks(p *indexedPlan, f focus) (failed error) {
 	m.mu.Lock()
 	used, before := maps.Clone(m.marks.used), m.marks.unrecorded
 	m.mu.Unlock()
 	after := map[string]diskMark{}
 	for _, v := range p.All {
 		if !v.Here || !p.RecordsMarks {
+			continue
+		}
+		if _, isUnrecorded := before[v.Name]; !f.has(v.Name) && !isUnrecorded && used[v.Name] == 0 && !v.AcceptsOlder {
 			continue
 		}
 		if known := before[v.Name]; known.generation == v.Generation && known.mark > v.Mark {
@@ -105,6 +112,7 @@ func (m *Manager) updateMarks(p *indexedPlan) {
 		mark, raised, err := m.raiseMark(v, used[v.Name] > 0)
 		if err != nil {
 			m.cfg.Log.Warn("cannot raise the mark of a volume", "volume", v.Name, "err", err)
+			failed = err
 		}
 		if err == nil && mark > v.Mark {
 			after[v.Name] = diskMark{v.Generation, mark}
@@ -121,6 +129,7 @@ func (m *Manager) updateMarks(p *indexedPlan) {
 	if !maps.Equal(before, after) {
 		m.cfg.Changed()
 	}
+	return failed
 }
 
 // raiseMark gives the copy of a volume the next mark, if the volume was used or an operator has accepted the copy. It

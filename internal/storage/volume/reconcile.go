@@ -32,14 +32,21 @@ const (
 // again, or 0 if that is necessary only after a wake-up.
 func (m *Manager) reconcile(ctx context.Context) time.Duration {
 	p := m.currentPlan()
+	f, tracker := m.reconciled.nextFocus(p)
 	var err error
 	if p != nil {
 		// Installing comes first, because a worker waits for it, and because a job holds the lock on the old copy.
 		err = m.installCommitted(p)
 		m.updateJobs(ctx, p)
-		err = errors.Join(err, m.discardAborted(p), m.retireOutdated(ctx, p), m.discardRetired(p), m.discardOldBackups(p), m.removeSettledExcept(p.All))
+		err = errors.Join(err, m.discardAborted(p), m.retireOutdated(ctx, p, f), m.discardRetired(p, f), m.discardOldBackups(p, f))
+		if f.isReview {
+			err = errors.Join(err, m.removeSettledExcept(p.All))
+		}
 	}
-	empty := m.updateCopies(p)
+	if err == nil {
+		m.reconciled = tracker
+	}
+	empty := m.updateCopies(p, f)
 	switch {
 	case err != nil && ctx.Err() == nil:
 		if !errors.Is(err, errLocked) && !errors.Is(err, errInUse) {
@@ -95,11 +102,11 @@ func listNumbered(root string) (copies []diskCopy) {
 
 // isCurrentHere reports whether the plan says that this generation of a volume is current, and belongs on this node.
 func (p *indexedPlan) isCurrentHere(name string, generation uint64) bool {
-	return p.current[name].Here && p.current[name].Generation == generation
+	return p.current(name).Here && p.current(name).Generation == generation
 }
 
 func (p *indexedPlan) isOutdated(name string, s stamp) bool {
-	return p.current[name].ID == s.ID && p.current[name].Generation > s.Generation
+	return p.current(name).ID == s.ID && p.current(name).Generation > s.Generation
 }
 
 func (p *indexedPlan) isRemoved(name string, s stamp) bool {
@@ -242,17 +249,18 @@ func (m *Manager) strandIncoming(p *indexedPlan, c diskCopy, s stamp) error {
 }
 
 // updateCopies updates the report from the disk, and returns whether the node has nothing. p may be nil.
-func (m *Manager) updateCopies(p *indexedPlan) (empty bool) {
+func (m *Manager) updateCopies(p *indexedPlan, f focus) (empty bool) {
 	place := m.cfg.Place
 	var copies []plan.Copy
 	var orphans []plan.Orphan
 	var missing []uint64
 	var notices []notice.Notice
 	if p != nil {
-		copies, orphans = place.describeCopies(p.All), place.findOrphans(p)
-		missing, notices = place.inspectBackups(p)
+		// Only this goroutine writes the previous results, so it reads them without the lock.
+		copies, orphans = place.describeCopies(p.All, f, m.copies), place.findOrphans(p, f, m.orphans)
+		missing, notices = place.inspectBackups(p, f, m.backups.missing)
 	}
-	empty = len(copies)+len(place.listInstalled())+len(listNames(place.incomingRoot()))+len(listNames(place.backupsRoot()))+len(missing)+
+	empty = len(copies) == 0 && len(place.listInstalled())+len(listNames(place.incomingRoot()))+len(listNames(place.backupsRoot()))+len(missing)+
 		len(listNames(filepath.Join(place.Store, retiredFolder)))+len(listNames(filepath.Join(place.Store, discardedFolder))) == 0
 	m.mu.Lock()
 	empty = empty && len(m.jobs) == 0 && (m.plan == nil || len(m.plan.Incoming) == 0)
@@ -270,27 +278,48 @@ func (m *Manager) updateCopies(p *indexedPlan) (empty bool) {
 	return empty
 }
 
-func (p Place) describeCopies(volumes []plan.Volume) (copies []plan.Copy) {
+// describeCopies returns Report.Copies. Outside the focus it keeps those of previous, unless they have a fault.
+func (p Place) describeCopies(volumes []plan.Volume, f focus, previous []plan.Copy) []plan.Copy {
+	var copies []plan.Copy
+	copies = slices.Grow(copies, len(previous)+len(f.names))
 	for _, v := range volumes {
-		if !v.Here || !tree.ValidVolumeName(v.Name) {
+		if !v.Here {
 			continue
 		}
-		c := plan.Copy{Name: v.Name, Path: Path(p.Store, v.Name)}
-		if s, err := p.currentStamp(v.Name, v.Generation, v.Mark); err != nil {
-			c.Fault, c.Older = err.Error(), isOlderCopyOf(v, s, err)
+		for len(previous) > 0 && previous[0].Name < v.Name {
+			previous = previous[1:]
 		}
-		copies = append(copies, c)
+		switch {
+		case len(previous) > 0 && previous[0].Name == v.Name && previous[0].Fault == "" && !f.has(v.Name):
+			copies = append(copies, previous[0])
+		case tree.ValidVolumeName(v.Name):
+			copies = append(copies, p.describeCopy(v))
+		}
 	}
 	return copies
 }
 
-// findOrphans returns the installed copies of the plan's volumes that belong to another node.
-func (p Place) findOrphans(planned *indexedPlan) (orphans []plan.Orphan) {
-	for _, c := range p.listInstalled() {
+func (p Place) describeCopy(v plan.Volume) plan.Copy {
+	c := plan.Copy{Name: v.Name, Path: Path(p.Store, v.Name)}
+	if s, err := p.currentStamp(v.Name, v.Generation, v.Mark); err != nil {
+		c.Fault, c.Older = err.Error(), isOlderCopyOf(v, s, err)
+	}
+	return c
+}
+
+// findOrphans returns the installed copies of the plan's volumes that belong to another node. Outside the focus it keeps previous.
+func (p Place) findOrphans(planned *indexedPlan, f focus, previous []plan.Orphan) (orphans []plan.Orphan) {
+	for _, o := range previous {
+		if !f.has(o.Name) {
+			orphans = append(orphans, o)
+		}
+	}
+	for _, c := range p.listInstalledIn(f) {
 		s, err := readStamp(c.dir)
-		if v, exists := planned.current[c.name]; err == nil && exists && v.ID == s.ID && !p.owns(s) {
+		if v := planned.current(c.name); err == nil && v.Name != "" && v.ID == s.ID && !p.owns(s) {
 			orphans = append(orphans, plan.Orphan{Name: c.name, Path: Path(p.Store, c.name), Generation: s.Generation, Mark: s.Mark})
 		}
 	}
+	slices.SortFunc(orphans, func(a, b plan.Orphan) int { return strings.Compare(a.Name, b.Name) })
 	return orphans
 }

@@ -50,7 +50,7 @@ func (p *indexedPlan) suffixFor(name string, s stamp) string {
 	// An older generation is the older copy that the home has reported instead of the current one.
 	isReleased := func(v plan.Volume) bool { return v.Name == name && v.ID == s.ID && v.Generation >= s.Generation }
 	switch {
-	case p.isOutdated(name, s) && s.Sealed == p.current[name].Generation: // the move that sealed this copy was committed
+	case p.isOutdated(name, s) && s.Sealed == p.current(name).Generation: // the move that sealed this copy was committed
 		return movedSuffix
 	case slices.ContainsFunc(p.Released, isReleased):
 		return releasedSuffix
@@ -62,16 +62,16 @@ func (p Place) listRetired() []diskCopy { return listNumbered(filepath.Join(p.St
 
 // retireOutdated retires the installed copies that are outdated or removed. An outdated copy stays if the volume's home
 // is this node: the current generation is then missing, and this copy is the best that is left.
-func (m *Manager) retireOutdated(ctx context.Context, p *indexedPlan) (err error) {
-	for _, c := range m.cfg.Place.listInstalled() {
+func (m *Manager) retireOutdated(ctx context.Context, p *indexedPlan, f focus) (err error) {
+	for _, c := range m.cfg.Place.listInstalledIn(f) {
 		s, stampErr := readStamp(c.dir)
-		if stampErr != nil || !m.cfg.Place.owns(s) {
+		if stampErr != nil || !m.cfg.Place.owns(s) || p.isCurrentHere(c.name, s.Generation) && p.current(c.name).ID == s.ID {
 			continue
 		}
 		switch suffix := p.suffixFor(c.name, s); {
 		case p.isRemoved(c.name, s) && suffix != strandedSuffix: // unlike retiring, this works on a full disk
 			err = errors.Join(err, m.whileUnused(ctx, c, s.Generation, func() error { return m.logAndDiscard(c, s) }))
-		case p.isRemoved(c.name, s), p.isOutdated(c.name, s) && !p.current[c.name].Here:
+		case p.isRemoved(c.name, s), p.isOutdated(c.name, s) && !p.current(c.name).Here:
 			err = errors.Join(err, m.whileUnused(ctx, c, s.Generation, func() error { return m.retireCopy(c, suffix) }))
 		}
 	}
@@ -119,9 +119,12 @@ type retiredCopy struct {
 }
 
 // discardRetired deletes the retired copies that are no longer needed.
-func (m *Manager) discardRetired(p *indexedPlan) (err error) {
+func (m *Manager) discardRetired(p *indexedPlan, f focus) (err error) {
 	var all []retiredCopy
 	for _, c := range m.cfg.Place.listRetired() {
+		if !f.has(c.name) {
+			continue
+		}
 		s, stampErr := readStamp(c.dir)
 		if stampErr == nil && m.cfg.Place.owns(s) {
 			all = append(all, retiredCopy{diskCopy: c, stamp: s})
@@ -158,7 +161,7 @@ func (m *Manager) mayDiscard(p *indexedPlan, c retiredCopy, all []retiredCopy) b
 // isCurrentCopyInDoubt reports whether a retired copy may be all that is left of a volume: its home is down, or this node is
 // its home and does not find the current generation.
 func (m *Manager) isCurrentCopyInDoubt(p *indexedPlan, name string) bool {
-	current := p.current[name]
+	current := p.current(name)
 	if !current.Here {
 		return slices.Contains(p.HomeIsDown, name)
 	}

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"syscall"
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/model/plan"
 )
 
 // This file has the slow work that nothing waits for: deleting and measuring.
@@ -62,9 +64,12 @@ func removeTree(ctx context.Context, dir string) error {
 
 func statOf(info fs.FileInfo) *syscall.Stat_t { return info.Sys().(*syscall.Stat_t) }
 
-// measureEvery is the shortest time between two measurements of a volume. A volume with so many files that measuring
-// would take more than a thousandth of the time is measured less often.
+// measureEvery is the shortest time between two measurements of a volume. A volume with many files is measured less often, so
+// that measuring takes at most a thousandth of the time for each volume, and a hundredth for all together.
 const measureEvery = 5 * time.Minute
+
+// maxMeasureRest limits how long a volume waits for its measurement because the node has many others.
+const maxMeasureRest = time.Hour
 
 // measurement is the size of a generation of a volume.
 type measurement struct {
@@ -75,30 +80,47 @@ type measurement struct {
 
 // runMeasurer measures the volumes that are due, whenever the reconciler has run.
 func (m *Manager) runMeasurer(ctx context.Context) {
+	var tracker focusTracker
 	for ctx.Err() == nil {
 		wait.SleepUntilWoken(ctx, m.wakeMeasurer, 0)
 		m.mu.Lock()
-		p, copies, before := m.plan, m.copies, m.sizes
+		p, copies := m.plan, m.copies
 		m.mu.Unlock()
-		after, changed := map[string]measurement{}, false
-		for _, c := range copies {
-			if c.Fault != "" && !c.Older {
-				continue
-			}
-			size, generation := before[c.Name], p.current[c.Name].Generation
-			if start := time.Now(); size.generation != generation || !start.Before(size.next) {
-				m.cfg.InBackground(func() { size = measurement{generation: generation, bytes: DiskUsage(ctx, c.Path)} })
-				size.next = start.Add(max(measureEvery, 1000*time.Since(start)))
-			}
-			after[c.Name], changed = size, changed || size.bytes != before[c.Name].bytes
-		}
-		m.mu.Lock()
-		m.sizes = after
-		m.mu.Unlock()
-		if changed {
+		var f focus
+		f, tracker = tracker.nextFocus(p)
+		if m.measureCopies(ctx, p, copies, f) {
 			m.cfg.Changed()
 		}
 	}
+}
+
+// measureCopies measures the copies that have no size yet, and those in focus that are due. It reports whether a size has
+// changed. Only this goroutine writes m.sizes, so it reads them without the lock.
+func (m *Manager) measureCopies(ctx context.Context, p *indexedPlan, copies []plan.Copy, f focus) (changed bool) {
+	after, restFactor := map[string]measurement{}, time.Duration(max(1000, 100*len(copies)))
+	for _, c := range copies {
+		before, isKnown := m.sizes[c.Name]
+		if isKnown && !f.has(c.Name) || c.Fault != "" && !c.Older {
+			continue
+		}
+		size, generation := before, p.current(c.Name).Generation
+		if start := time.Now(); size.generation != generation || !start.Before(size.next) {
+			m.cfg.InBackground(func() { size = measurement{generation: generation, bytes: DiskUsage(ctx, c.Path)} })
+			size.next = start.Add(max(measureEvery, min(maxMeasureRest, restFactor*time.Since(start)), 1000*time.Since(start)))
+		}
+		after[c.Name], changed = size, changed || size.bytes != before.bytes
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if f.isReview {
+		m.sizes = after
+		return changed
+	}
+	for name := range f.names { // order-free: only deletes
+		delete(m.sizes, name)
+	}
+	maps.Copy(m.sizes, after)
+	return changed
 }
 
 // DiskUsage returns the disk space that a folder takes, as far as it can be read before ctx ends. Hard links count once.

@@ -14,10 +14,10 @@ import (
 func (e *Exchange) planFor(v fsm.View, node string, reports []steps.Report) steps.Plan {
 	var p steps.Plan
 	p.Self, _ = v.MirrorHost(node)
-	for _, volume := range v.Volumes() {
+	for _, volume := range v.VolumeRecords() {
 		m := volume.Mirror
 		if (m.HasImage() || m.IsConverting() || m.HasEarlyCopy()) && (volume.Home == node || m.Standby == node) {
-			p.Tasks = append(p.Tasks, e.taskFor(v, node, volume))
+			p.Tasks = append(p.Tasks, e.taskFor(v, node, *volume))
 		}
 	}
 	for _, r := range reports {
