@@ -88,7 +88,7 @@ func (d *composeDeploy) listProjectRisks(deploy *upload.Deploy, c risk.Compariso
 	c.Next = d.Tree // it still has the paths of this machine
 	risks := composedeploy.ListRisks(composedeploy.Comparison{
 		Comparison: c, Compose: d.Compose, Services: d.Services, RunningVariables: variables, Flags: d.Flags, OtherProjects: others,
-		ImageChoices: d.earlier.Choices, ChangedImages: deploy.ListChangedImages(),
+		MentionedBy: d.MentionedBy, ImageChoices: d.earlier.Choices, ChangedImages: deploy.ListChangedImages(),
 		IsRunningNewer: spec.ChangesFile(plan.Changes) && !reflect.DeepEqual(c.Running, d.Running),
 	})
 	risks = append(risks, d.listRisksOfMounts(plan)...)

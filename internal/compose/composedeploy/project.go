@@ -44,6 +44,8 @@ type Project struct {
 	Secrets       []Secret
 	// Services has all services by the ids of their workers, including those whose profiles are not active.
 	Services map[string]*compose.Service
+	// MentionedBy has, by the id of a worker, the workers that have one of its host names in their settings or files.
+	MentionedBy map[string][]string
 	// LeftOut has the files that are not shipped with the folders that contain them.
 	LeftOut []string
 	// FormerlyShipped and PulledImages are as in upload.File.

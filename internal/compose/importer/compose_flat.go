@@ -189,6 +189,7 @@ func (p *composeProject) convertToFlatTree(findNode func() (string, error)) (err
 		p.checkEditsAreKept(p.flat.Running.Children)
 	}
 	p.listBuilds()
+	p.listMentions()
 	return cmp.Or(p.flat.joinErrors(), err)
 }
 

@@ -38,6 +38,9 @@ func (p *composeProject) checkAllKeys() {
 		k.checkPlaceholders("", s.Settings)
 		k.checkPlaceholdersInEnvFiles(s.Service)
 		s.mistakenKeys = k.mistaken
+		if s.c.hasImage() {
+			s.refuseUndeclaredNetworks()
+		}
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composeroute"
 	"github.com/selfware/selfware/tree"
 )
@@ -64,4 +66,26 @@ func (p *composeProject) declareNetwork(network composeroute.Network) string {
 	}
 	declared.findOrAddKey(name).value = "{" + strings.Join(settings, ", ") + "}"
 	return name
+}
+
+// refuseUndeclaredNetworks refuses the networks of the service that the project lacks. A misspelled internal network would lead outside.
+func (s *composeService) refuseUndeclaredNetworks() {
+	declared := s.p.Other.Get("networks").Items
+	for _, v := range s.Settings.Get("networks").Items {
+		if v.Key != tree.DefaultNetwork && !slices.ContainsFunc(declared, func(d *compose.Value) bool { return d.Key == v.Key }) {
+			s.c.refuseKey("networks", v, fmt.Sprintf("%s, because the project has no network %q; correct the name, or add it to `networks` at the top of the file",
+				unknownValue, textutil.Shorten(v.Key, maxQuoted)))
+			s.mistakenKeys = append(s.mistakenKeys, "networks")
+		}
+	}
+}
+
+// listMentions fills in composedeploy.Project.MentionedBy.
+func (p *composeProject) listMentions() {
+	p.flat.MentionedBy = make(map[string][]string)
+	for _, s := range p.services {
+		for _, client := range s.mentionedBy {
+			p.flat.MentionedBy[s.c.id] = append(p.flat.MentionedBy[s.c.id], client.c.id)
+		}
+	}
 }

@@ -76,3 +76,22 @@ func TestAliasesExistOnTheirNetworks(t *testing.T) {
 		}
 	}
 }
+
+func TestUndeclaredNetworkIsRefused(t *testing.T) {
+	for _, networks := range []string{"[backend]", "{back: , backend: {aliases: [x]}}"} {
+		text := "name: shop\nnetworks: {back: {internal: true}}\nservices: {a: {image: box, networks: " + networks + "}}"
+		_, err := ConvertProject(filepath.Join(t.TempDir(), "compose.yaml"), []byte(text), composedeploy.Options{})
+		if err == nil || !strings.Contains(err.Error(), `no network "backend"`) {
+			t.Errorf("%s: got %v", networks, err)
+		}
+	}
+}
+
+func TestCuttingOffANamedServiceIsARisk(t *testing.T) {
+	const client = "environment: {URL: 'redis://b:6379'}"
+	checkRisks(t, []editCase{
+		{client, client + ", network_mode: none", []string{"a names b in its settings"}},
+		{client + ", network_mode: none", client + ", network_mode: none, user: a", nil},
+		{"user: a", "user: a, network_mode: none", nil},
+	})
+}

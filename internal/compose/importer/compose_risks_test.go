@@ -35,7 +35,10 @@ func compareDeploys(t *testing.T, before, after, dotenv string) composedeploy.Co
 			c.Volumes = append(c.Volumes, v.FullName("shop", ""))
 		}
 	})
-	return composedeploy.Comparison{Comparison: c, Compose: next.Compose, Services: next.Services, RunningVariables: first.Compose.ListSetVariables()}
+	return composedeploy.Comparison{
+		Comparison: c, Compose: next.Compose, Services: next.Services, MentionedBy: next.MentionedBy,
+		RunningVariables: first.Compose.ListSetVariables(),
+	}
 }
 
 func TestRisksOfEdits(t *testing.T) {
