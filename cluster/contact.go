@@ -47,6 +47,7 @@ type contact struct {
 	sum        link.Sum  // the last hash that its replica reported; see nextChecksum
 	replica    link.Replica
 	ports      portSubscription
+	names      nameDelivery
 	network    networkSubscription
 	sites      siteSubscription
 	reserved   reservationCheck

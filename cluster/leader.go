@@ -69,6 +69,8 @@ type leader struct {
 	network  networkTable
 	sites    siteTable
 	gone     goneList
+	// additions are committed, and their answers wait for the nodes. The oldest comes first.
+	additions []heldAddition
 }
 
 // proposalQueue holds the proposals on their way into the log. One entry is committed at a time.
@@ -251,6 +253,7 @@ func (l *leader) run() {
 		l.drainQueues()
 		l.sendNetworkNews()
 		l.sendSiteNews()
+		l.answerServedAdditions()
 		l.verifyForRenewals()
 		if l.queue.inFlight == nil {
 			l.proposeNext()
@@ -393,7 +396,11 @@ func (l *leader) answerInFlight(o commitResult) {
 			r = o.results[i]
 			l.n.recordCommitMetrics(p, &r)
 		}
-		if p.onResult != nil {
+		switch {
+		case p.onResult == nil:
+		case o.err == nil && r.Err == nil && p.cmd.Names != nil && len(p.cmd.Names.Add) > 0:
+			l.holdAddition(func() { p.onResult(r, nil) })
+		default:
 			p.onResult(r, o.err)
 		}
 	}
@@ -420,6 +427,7 @@ func (l *leader) answerRemaining() {
 	default:
 		l.answerInFlight(commitResult{err: ErrUncertain})
 	}
+	l.answerAllAdditions()
 	for {
 		select {
 		case p := <-l.queue.incoming:

@@ -70,6 +70,17 @@ func TestNameLeadsOnlyToItsInstance(t *testing.T) {
 	})
 }
 
+func TestNodeConfirmsTheNamesThatItsRelayServes(t *testing.T) {
+	nearAndFar(t, func(w *world, client *node) {
+		w.declarePool()
+		client.Tell(false)
+		w.tell(link.PortsDown{Named: link.NamedInstances{Index: 7, ByPath: map[string]*link.NamedInstance{acme: {Wanted: true}}}})
+		if up := client.Tell(false); up == nil || up.NamedIndex != 7 {
+			w.Errorf("the leader receives %+v", up)
+		}
+	})
+}
+
 func TestOlderRunOfANameIsNotHeard(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.declarePool()

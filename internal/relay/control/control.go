@@ -99,6 +99,7 @@ type Controller struct {
 	services       netns.Services // nil until the node is asked to run a container
 	named          namedBook
 	sleep          sleepBook
+	servedNames    uint64 // link.PortsUp.NamedIndex
 	network        containerNetwork
 	filter         filterState
 
@@ -229,7 +230,7 @@ func (c *Controller) Tell(hello bool) *link.PortsUp {
 		return nil
 	}
 	c.seq++
-	up := &link.PortsUp{Seq: c.seq, Follow: slices.Sorted(maps.Keys(c.follow)), Network: network}
+	up := &link.PortsUp{Seq: c.seq, Follow: slices.Sorted(maps.Keys(c.follow)), NamedIndex: c.servedNames, Network: network}
 	c.leaderOutdated = false
 	if c.fromLeader {
 		up.Sum = c.known.Addresses.Sum

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/relay"
@@ -102,6 +103,14 @@ func (c *Controller) addNamedAddresses(u *relay.Update) {
 	}
 	if u.Ports.Addresses != nil && slices.ContainsFunc(u.Ports.Addresses.List, func(a link.Address) bool { return a.IsOfPool() }) {
 		u.SocketDir, _ = c.cfg.Machine.SocketDir() // a program that needs the folder gets the error when it starts
+	}
+}
+
+// noteServedNames passes on to the leader which names the active relay serves. The caller holds mu.
+func (c *Controller) noteServedNames(s *session, index uint64) {
+	if index != c.servedNames && s == c.activeRelay() {
+		c.servedNames, c.leaderOutdated = index, true
+		wait.Wake(c.changed)
 	}
 }
 

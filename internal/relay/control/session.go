@@ -118,6 +118,7 @@ func (c *Controller) onReport(s *session, r relay.Report) {
 	defer c.mu.Unlock()
 	s.missedChecks = 0
 	if r.Heartbeat {
+		c.noteServedNames(s, r.NamedIndex)
 		return
 	}
 	if r.Known != nil {
