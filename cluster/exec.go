@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/mirror/record"
 	"github.com/selfware/selfware/internal/model/volumeuse"
@@ -36,13 +37,12 @@ func orderOnNode(v fsm.View, worker, nodeID string) (tree.Order, error) {
 		return tree.Order{}, errors.New("its node does not know it yet; try again")
 	}
 	status, _ := t.Child(worker)
-	program := *t.Program(worker)
-	order := tree.Order{Path: worker, Epoch: status.Epoch, Program: &program}
-	spec := t.Spec()
-	order.SharedUses = volumeuse.ListShared(&spec, &program)
+	order := tree.Order{Path: worker, Epoch: status.Epoch}
 	if t.Kin(worker) != "" {
 		order.Instance = path.Base(worker)
 	}
+	program, spec := *expand.FillPaths(t.Program(worker), order.Instance), t.Spec()
+	order.Program, order.SharedUses = &program, volumeuse.ListShared(&spec, &program)
 	program.Volumes = slices.Clone(program.Volumes)
 	for i := range program.Volumes {
 		wanted := &program.Volumes[i]

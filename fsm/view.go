@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -190,6 +191,7 @@ func (v View) Order(path string) (string, tree.Order, bool) {
 // yet.
 func (s *state) completeOrder(nodeID string, o *tree.Order) bool {
 	s.delayForQuarantine(o)
+	o.Program = expand.FillPaths(o.Program, o.Instance)
 	o.Awaited = s.isAwaited(o.Path)
 	if t := s.trees[tree.TreeName(o.Path)]; t != nil {
 		o.Position = t.Position(o.Path, s.trees)

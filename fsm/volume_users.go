@@ -120,7 +120,7 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 	}
 	spec := s.trees[treeName].Spec()
 	o.Program, o.SharedUses = &program, volumeuse.ListShared(&spec, &program)
-	if writers := volumeuse.ListWriters(&spec, program.Volumes); len(writers) <= volumeuse.MaxWriters {
+	if writers := volumeuse.ListWriters(&spec, program.Volumes, o.Instance); len(writers) <= volumeuse.MaxWriters {
 		o.Writers = writers
 	}
 	c, found := s.trees[treeName].Find(o.Path)

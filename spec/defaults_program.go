@@ -84,7 +84,10 @@ func (c *checker) resolveProgramKeys(d *draft) {
 	}
 	p := d.program
 	setEnv(&p, d.env)
+	setEnvFiles(&p, d.envFiles)
 	d.program.ExpandEnv = d.expandsEnv() && expand.Matters(&p)
+	c.resolveInstanceVariable(d, &p)
+	c.checkValuesToEncrypt(d)
 	if d.program.ExpandEnv && len(c.errs) == 0 && len(c.unexpandable) < MaxErrors { // a key with an error is left out, and its names would seem unknown
 		c.unexpandable = append(c.unexpandable, c.findExpansionErrors(d, &p)...)
 	}
@@ -97,7 +100,7 @@ const maxExpandedBytes = 32 << 20
 // findExpansionErrors returns an error for each $(NAME) in the program p of d that cannot be expanded.
 func (c *checker) findExpansionErrors(d *draft, p *tree.Program) []Error {
 	values := expand.PortsOf(p)
-	if d.isNamedPool() {
+	if d.hasInstances() {
 		values[tree.EnvInstance] = "name"
 	}
 	r, expanded := reader{path: c.path}, expand.Program(p, values)
@@ -160,6 +163,9 @@ func expansionHint(m expand.Mistake, p *tree.Program) string {
 	}
 	if similar := didYouMean(m.Name, known); similar != "" {
 		return escape + "; " + similar
+	}
+	if name == tree.EnvInstance {
+		return "give the child replicas, each_node or a pool, or " + escape
 	}
 	if name == tree.EnvFiles {
 		return "add files: ./build to the child, or " + escape

@@ -291,7 +291,6 @@ func firstRelativePath(paths []string) string {
 }
 
 // checkFolderVariables reports env and uses that set the variable of the child's files or of one of its volumes.
-// It also reports a dir with such a variable, which would not be expanded.
 func (c *checker) checkFolderVariables(d *draft) {
 	folders := tree.Program{Files: d.program.Files, Volumes: d.program.Volumes}
 	for _, name := range folders.Variables() {
@@ -303,9 +302,6 @@ func (c *checker) checkFolderVariables(d *draft) {
 			if p, given := d.nodeFor(key).get(name); given {
 				c.addError(p.key, "leave it out, or choose another name", "%s has %s, which the key %s sets", key, name, owner)
 			}
-		}
-		if strings.Contains(d.program.Dir, "$("+name+")") {
-			c.addError(d.nodeFor("dir"), "pass it to the program in run or env instead", "$(%s) is not expanded in dir", name)
 		}
 	}
 }

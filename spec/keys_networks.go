@@ -18,6 +18,9 @@ var networkTable = table[tree.Network]{name: "networks", doc: "A network of the 
 		bind(entry[tree.Network]{name: "isolated", field: "Network.Isolated", examples: []any{true},
 			doc: "The network does not connect its containers with each other, not even the instances of one child."},
 			boolKind(), false, func(n *tree.Network) *bool { return &n.Isolated }),
+		bind(entry[tree.Network]{name: "across_names", field: "Network.AcrossNames", examples: []any{true},
+			doc: "The network also connects instances of named pools that have [different names](network.md#named-instances)."},
+			boolKind(), false, func(n *tree.Network) *bool { return &n.AcrossNames }),
 	}}
 
 // treeNetworksEntry returns the key networks of a tree.

@@ -18,6 +18,8 @@ type reader struct {
 	depth         int           // depth of the list of children being read; 1 for the children of the root
 	stopped       bool          // a limit was reached, so nothing more is read
 	usage         *clusterUsage // nil if the limits of a cluster are not checked
+	// readByTable has the maps that a table has read.
+	readByTable map[*node]bool
 	// key, owner and path describe the current position, for error messages. Examples are
 	// "probe.interval", `child "api"` and "shop/web/api".
 	key, owner, path string
@@ -151,6 +153,10 @@ func (t *table[T]) read(r *reader, n *node, into *T) bool {
 		r.addMustBeError(n, "a map with "+joinFirstThree(t.keyNames()), "")
 		return false
 	}
+	if r.readByTable == nil {
+		r.readByTable = make(map[*node]bool)
+	}
+	r.readByTable[n] = true
 	before := len(r.errs)
 	seen := make(map[string]*node, len(n.pairs))
 	for _, p := range n.pairs {
@@ -185,7 +191,11 @@ func (t *table[T]) readPair(r *reader, p pair, seen map[string]*node, into *T) {
 			name = r.key + "." + name
 		}
 		r.key = name
+		before := len(r.errs)
 		e.read(r, p.value, into)
+		if len(r.errs) == before && !r.stopped {
+			r.checkVariables(p.value, variableRules[e.field])
+		}
 		r.key = outer
 	}
 }

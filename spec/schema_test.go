@@ -53,6 +53,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, livenessTable)
 	collect(byKeys, ulimitTable)
 	collect(byKeys, resourcesTable)
+	byKeys["Program.FillsInstance"] = true   // a variable in several keys sets it
 	byKeys["Program.MoreEnvFiles"] = true    // env_file sets it too
 	byKeys["Program.EitherEnvFormat"] = true // env_file without env_format
 	collect(byKeys, updateTable)

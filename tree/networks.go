@@ -22,6 +22,8 @@ type Network struct {
 	Internal bool `json:"internal,omitempty"`
 	// Isolated means that the network does not connect its containers with each other.
 	Isolated bool `json:"isolated,omitempty"`
+	// AcrossNames means that the network also connects instances of named pools that have different names.
+	AcrossNames bool `json:"across_names,omitempty"`
 }
 
 // Membership is what one revision lets the containers of a worker reach. Rollouts store it.
@@ -32,6 +34,10 @@ type Membership struct {
 	IsInternal bool `json:"internal,omitempty"`
 	// Uses has the sorted ports of its own tree that it uses, such as shop/db:main.
 	Uses []string `json:"uses,omitempty"`
+	// IsNamed is true for a named pool of a tree with Spec.HasLevel9Rules. AcrossNames then has those of Shared that
+	// have Network.AcrossNames.
+	IsNamed     bool     `json:"named,omitempty"`
+	AcrossNames []string `json:"across_names,omitempty"`
 }
 
 // SharesNetworkWith reports whether the containers of two workers reach each other.
@@ -39,8 +45,17 @@ func (m Membership) SharesNetworkWith(other Membership) bool {
 	return slices.ContainsFunc(m.Shared, func(name string) bool { return slices.Contains(other.Shared, name) })
 }
 
+// ConnectsAllWith reports whether every container of a worker reaches every container of another, whatever their names are.
+func (m Membership) ConnectsAllWith(other Membership) bool {
+	if m.IsNamed && other.IsNamed {
+		m.Shared = m.AcrossNames
+	}
+	return m.SharesNetworkWith(other)
+}
+
 func (m Membership) equals(other Membership) bool {
-	return m.IsInternal == other.IsInternal && slices.Equal(m.Shared, other.Shared) && slices.Equal(m.Uses, other.Uses)
+	hasSameNetworks := slices.Equal(m.Shared, other.Shared) && slices.Equal(m.AcrossNames, other.AcrossNames)
+	return hasSameNetworks && m.IsInternal == other.IsInternal && m.IsNamed == other.IsNamed && slices.Equal(m.Uses, other.Uses)
 }
 
 // Memberships has the Membership of each worker of one revision, by its path. Instances have no entries of their own.
@@ -58,6 +73,17 @@ func (all Memberships) Find(workerPath string) (m Membership, found bool) {
 		m, found = all[path.Dir(workerPath)]
 	}
 	return m, found
+}
+
+// SeparatesContainers reports whether the tree may keep a container from anything: it has networks, or a named pool of containers.
+func (s *Spec) SeparatesContainers() bool {
+	separates := len(s.Networks) > 0
+	if !separates && s.HasLevel9Rules {
+		eachWorker(s.Name, s.Children, func(_ string, c *ChildSpec) {
+			separates = separates || c.IsNamedPool() && c.Program.HasOwnNetwork()
+		})
+	}
+	return separates
 }
 
 // Memberships returns the networks of all workers.
@@ -93,32 +119,49 @@ func (s *Spec) MembershipOf(c *ChildSpec) Membership {
 	if len(names) == 0 {
 		names = []string{DefaultNetwork}
 	}
-	m := Membership{IsInternal: c.Program.HasOwnNetwork()}
+	m := Membership{IsInternal: c.Program.HasOwnNetwork(), IsNamed: s.HasLevel9Rules && c.IsNamedPool()}
 	for _, name := range names {
 		network, isDeclared := s.Networks[name]
 		if !network.Internal && (isDeclared || name == DefaultNetwork) {
 			m.IsInternal = false
 		}
-		if !network.Isolated {
-			m.Shared = append(m.Shared, name)
+		if network.Isolated {
+			continue
+		}
+		m.Shared = append(m.Shared, name)
+		if m.IsNamed && network.AcrossNames {
+			m.AcrossNames = append(m.AcrossNames, name)
 		}
 	}
 	return m
 }
 
 // Reach has the Memberships of the revisions that are in force, with the current revision first. It allows whatever one of them
-// allows. The empty Reach belongs to a tree without networks, and allows everything.
+// allows. The empty Reach belongs to a tree that separates no containers, and allows everything.
 type Reach []Memberships
 
 // Equal reports whether two values have the same revisions.
 func (r Reach) Equal(other Reach) bool { return slices.EqualFunc(r, other, Memberships.Equal) }
 
-// Connects reports whether two workers or instances of the tree share a network.
+// Connects reports whether two workers or instances of the tree share a network. Two named instances also need the same name, or
+// a network with Network.AcrossNames (P44).
 func (r Reach) Connects(client, server string) bool {
+	if path.Base(client) == path.Base(server) {
+		return r.anyAllows(client, server, Membership.SharesNetworkWith)
+	}
+	return r.ConnectsClasses(client, server)
+}
+
+// ConnectsClasses reports whether Connects is true for all that have the class of client and the class of server. See ClassOf.
+func (r Reach) ConnectsClasses(client, server string) bool {
+	return r.anyAllows(client, server, Membership.ConnectsAllWith)
+}
+
+func (r Reach) anyAllows(client, server string, allows func(client, server Membership) bool) bool {
 	return len(r) == 0 || slices.ContainsFunc(r, func(all Memberships) bool {
 		a, _ := all.Find(client)
 		b, _ := all.Find(server)
-		return a.SharesNetworkWith(b)
+		return allows(a, b)
 	})
 }
 
@@ -130,20 +173,28 @@ func (r Reach) LeadsOutside(client string) bool {
 	})
 }
 
-// HasUse reports whether a worker or an instance names a port of its own tree in Program.Uses.
+// HasUse reports whether a worker or an instance names a port of its own tree in Program.Uses. In another named pool, a named
+// instance uses only the instance that has its own name.
 func (r Reach) HasUse(client string, a *Address) bool {
 	name, _, _ := strings.Cut(a.Name, "@") // a lingering address may have a suffix
 	return slices.ContainsFunc(r, func(all Memberships) bool {
 		m, _ := all.Find(client)
+		if m.IsNamed && a.Pool != "" && a.Pool != path.Dir(client) && path.Base(a.Path) != path.Base(client) {
+			return false
+		}
 		return slices.Contains(m.Uses, a.Path+":"+name) || slices.Contains(m.Uses, a.Pool+":"+name)
 	})
 }
 
-// ClassOf returns a text that two workers or instances have in common only if Connects treats them alike.
+// ClassOf returns a text that two workers or instances have in common only if ConnectsClasses treats them alike.
 func (r Reach) ClassOf(workerPath string) (class string) {
 	for _, all := range r {
 		m, _ := all.Find(workerPath)
-		class += strings.Join(m.Shared, ",") + ";"
+		class += strings.Join(m.Shared, ",")
+		if m.IsNamed {
+			class += "/named"
+		}
+		class += ";"
 	}
 	return class
 }

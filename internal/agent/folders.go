@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/tree"
 )
@@ -127,13 +128,21 @@ func (a *Agent) updateWaitingStarts(orders []link.Order) {
 // CheckProgram returns what the node of r lacks to start p, such as its program or its user, or nil. It runs nothing.
 // The files and the volumes f need not exist yet, so paths inside them, and paths with variables, are not checked.
 func CheckProgram(r *runner.Runner, p *tree.Program, f *claim.Folders) error {
+	isRelative := func(path string) bool { return !filepath.IsAbs(strings.TrimPrefix(path, "-")) }
+	hasVariable := func(path string) bool {
+		return strings.Contains(path, "$(") || isRelative(path) && strings.Contains(p.Dir, "$(")
+	}
 	isUnknown := func(path string) bool {
-		return strings.Contains(path, "$(") || len(p.Files) > 0 && !filepath.IsAbs(p.Dir) && !filepath.IsAbs(strings.TrimPrefix(path, "-"))
+		return hasVariable(path) || len(p.Files) > 0 && !filepath.IsAbs(p.Dir) && isRelative(path)
 	}
 	s := runnerSpecOf(Launch{Program: p})
 	s.Folders = f
 	if p.Container != nil {
+		s.Container.Mounts = slices.DeleteFunc(s.Container.Mounts, func(m oci.Mount) bool { return hasVariable(m.Source) })
 		return r.Check(s)
+	}
+	if s.Writes != nil {
+		s.Writes = &runner.Only{List: slices.DeleteFunc(slices.Clone(s.Writes.List), hasVariable)}
 	}
 	s.EnvFile, s.MoreEnvFiles = "", slices.DeleteFunc(slices.Clone(p.EnvFiles()), isUnknown)
 	if isUnknown(s.Dir) {

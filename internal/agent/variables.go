@@ -19,7 +19,7 @@ func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) err
 	values := withFolderVariables(ports, o.program, how.Folders)
 	switch {
 	case o.program.ExpandEnv:
-		result := expand.Program(o.program, withInstanceName(values, o.instance))
+		result := expand.Program(o.program, withInstanceName(values, o))
 		if len(result.Mistakes) > 0 {
 			return result.Mistakes[0]
 		}
@@ -47,12 +47,12 @@ func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) err
 	return nil
 }
 
-// withInstanceName returns values, together with SELFWARE_INSTANCE if the instance has a name.
-func withInstanceName(values tree.Variables, instance string) tree.Variables {
-	if !tree.ValidInstanceName(instance) {
+// withInstanceName returns values, together with SELFWARE_INSTANCE if the program of an order may use it.
+func withInstanceName(values tree.Variables, o *order) tree.Variables {
+	if !tree.ValidInstanceName(o.instance) && !o.program.FillsInstance {
 		return values
 	}
-	all := tree.Variables{EnvInstance: instance}
+	all := tree.Variables{EnvInstance: o.instance}
 	maps.Copy(all, values)
 	return all
 }

@@ -1,7 +1,10 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -73,4 +76,24 @@ children:
 	l.expect(t, "ports saas/t/bolt:dns", 0, `saas/t/bolt:dns .* refusing`)
 	l.expect(t, "ports saas/t/nope", 1, `saas/t/nope`)
 	l.expect(t, "forward saas/web/nope", 1, `its pool has no such name`)
+}
+
+func TestInstancesRunInTheirOwnPaths(t *testing.T) {
+	t.Parallel()
+	const keys = `run: [./serve], dir: "%[1]s/$(SELFWARE_INSTANCE)", env_file: "../$(SELFWARE_INSTANCE).env"`
+	dir := t.TempDir()
+	for _, instance := range []string{"acme", "1"} {
+		script := "#!/bin/sh\nexec sleep 99\n"
+		err := errors.Join(os.Mkdir(filepath.Join(dir, instance), 0o755), os.WriteFile(filepath.Join(dir, instance, "serve"), []byte(script), 0o755),
+			os.WriteFile(filepath.Join(dir, instance+".env"), []byte("GREETING=hello-"+instance), 0o644))
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	l := startLive(t, nil)
+	file := "name: saas\nchildren: [{id: t, pool: {named: true, template: {" + keys + "}}}, {id: r, replicas: 1, " + keys + "}]"
+	l.expectWithInput(t, 0, fmt.Sprintf(file, dir), "apply - --wait --stable-for 100ms")
+	l.run(t, "instances add saas/t acme --wait --stable-for 100ms")
+	l.expect(t, "exec saas/t/acme -- printenv GREETING", 0, "hello-acme")
+	l.expect(t, "exec saas/r/1 -- printenv GREETING", 0, "hello-1")
 }

@@ -16,7 +16,7 @@ const maxEarlierNetworks = 8
 // Reach returns what the containers of the tree may reach. The caller must not change the result.
 func (t *Tree) Reach() tree.Reach {
 	spec, earlier := &t.nodes.spec, t.updates.rollout.earlierNetworks()
-	if len(spec.Networks)+len(earlier) == 0 {
+	if len(earlier) == 0 && !spec.SeparatesContainers() {
 		return nil
 	}
 	current := spec.Memberships()
@@ -44,7 +44,7 @@ func (r *rollout) earlierNetworks() []tree.Memberships {
 // networksToKeep returns rollout.Networks for a rollout from current to next that replaces r. r may be nil.
 func (r *rollout) networksToKeep(current, next *tree.Spec) []tree.Memberships {
 	kept := slices.Clone(r.earlierNetworks())
-	if len(kept)+len(current.Networks)+len(next.Networks) == 0 {
+	if len(kept) == 0 && !current.SeparatesContainers() && !next.SeparatesContainers() {
 		return nil
 	}
 	if now := current.Memberships(); !slices.ContainsFunc(kept, now.Equal) {

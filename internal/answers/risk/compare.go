@@ -49,6 +49,7 @@ func Compare(c Comparison, advice Advisor) List {
 	l.addClosedPorts(names)
 	for _, name := range slices.Sorted(maps.Keys(l.after)) {
 		l.addUnreachableData(name)
+		l.addFilledPaths(name)
 		l.addHiddenData(name)
 		l.addSplitVolumes(name)
 		l.addSeveralWriters(name)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -84,6 +85,27 @@ func (l *comparer) addUnreachableData(name string) {
 		if l.mayHaveData(was) && !isPartOfOuter && after.findPlace(target) != was {
 			l.risks.AddHarmful(DataUnreachable, fmt.Sprintf("%s no longer has %v at %s, so it cannot read that data there", name, was, target),
 				"keep that mount in the volumes of "+name)
+		}
+	}
+}
+
+// addFilledPaths lists the paths that keep their text, but in which $(SELFWARE_INSTANCE) begins or ceases to be filled in. Version
+// 0.9 took such a path literally.
+func (l *comparer) addFilledPaths(name string) {
+	old, now := l.runningWorker(name), l.after[name]
+	if old == nil || old.Program.FillsInstance == now.Program.FillsInstance {
+		return
+	}
+	kept := expand.ListInstancePaths(now.Program)
+	for _, filled := range expand.ListInstancePaths(old.Program) {
+		switch {
+		case !slices.Contains(kept, filled):
+		case now.Program.FillsInstance:
+			l.risks.AddHarmful(DataUnreachable, "the instances of "+name+" have shared the literal path "+filled+", and each gets its own, without that data",
+				"write `$$("+tree.EnvInstance+")` to keep the path until you have divided the data")
+		default:
+			l.risks.AddHarmful(DataUnreachable, "the instances of "+name+" lose their own paths, and begin to share the literal path "+filled,
+				"keep `$("+tree.EnvInstance+")` in the path")
 		}
 	}
 }

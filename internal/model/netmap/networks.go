@@ -10,14 +10,14 @@ import (
 
 // This file applies the networks of trees to containers and their addresses (P42).
 
-// Networks has the tree.Reach of each tree with networks, by its name. A value is never modified once it is shared.
+// Networks has the tree.Reach of each tree that separates its containers, by its name. A value is never modified once it is shared.
 type Networks map[string]tree.Reach
 
 // Equal reports whether two values say the same.
 func (n Networks) Equal(other Networks) bool { return maps.EqualFunc(n, other, tree.Reach.Equal) }
 
 // Hides reports whether the container with the path client must not resolve or reach server, because they belong to one tree
-// and share no network. server is the path of a child or an instance.
+// and no network connects them. server is the path of a child or an instance.
 func (n Networks) Hides(client, server string) bool {
 	name := tree.TreeName(client)
 	return client != server && name == tree.TreeName(server) && !n[name].Connects(client, server)
@@ -29,7 +29,8 @@ func (n Networks) IsInternal(client string) bool {
 }
 
 // Separation is Networks in the form that a router needs. Containers with the same networks form a class, so its size does not
-// grow with the square of their number.
+// grow with the square of their number. The names of a pool have one class too, so instances with the same name reach each
+// other only at declared ports, which the relay serves.
 type Separation struct {
 	// Classes has the class of each container whose tree has networks.
 	Classes map[netip.Addr]uint32
@@ -66,7 +67,7 @@ func (n Networks) Separate(containers map[netip.Addr]string) Separation {
 	for name, classes := range examples { // order-free: Links is a set
 		for from, client := range classes { // order-free: Links is a set
 			for to, server := range classes { // order-free: Links is a set
-				if n[name].Connects(client, server) {
+				if n[name].ConnectsClasses(client, server) {
 					s.Links = append(s.Links, [2]uint32{from, to})
 				}
 			}

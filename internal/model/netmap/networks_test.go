@@ -1,7 +1,9 @@
 package netmap
 
 import (
+	"fmt"
 	"net/netip"
+	"path"
 	"slices"
 	"testing"
 
@@ -91,5 +93,77 @@ func TestClassesAgreeWithNetworks(t *testing.T) {
 	}
 	if len(s.Classes) != len(d.Local) || s.Classes[d.Local[5].Addr] != s.Classes[d.Local[6].Addr] || !slices.Equal(s.Internal, []netip.Addr{d.Local[0].Addr}) {
 		t.Errorf("want no class for blog, one class for the tenants, and only db as internal; got %+v", s)
+	}
+}
+
+// newPoolsDirectory returns a node with one container for each path, in a tree with named pools. The container with index i has
+// 10.208.0.i.
+func newPoolsDirectory(hasLevel9Rules bool, paths ...string) *Directory {
+	pool := func(id, use string, networks ...string) tree.ChildSpec {
+		p := &tree.Program{Container: new(tree.Container), Ports: []tree.Port{{Name: "main"}}, Uses: map[string]string{"OTHER": use}}
+		return tree.ChildSpec{ID: id, Networks: networks, Pool: &tree.Pool{Named: true}, Program: p}
+	}
+	saas := tree.Spec{
+		Name: "saas", HasLevel9Rules: hasLevel9Rules, Networks: map[string]tree.Network{"back": {Internal: true}, "peers": {AcrossNames: true}},
+		Children: []tree.ChildSpec{
+			{ID: "front", Program: &tree.Program{Container: new(tree.Container)}},
+			pool("app", "saas/db", "back", "default"), pool("db", "blog/mail", "back"),
+			pool("room", "blog/mail", "default", "peers"), pool("shard", "saas/shard"), pool("report", "saas/db"),
+		},
+	}
+	d := &Directory{Networks: Networks{"saas": {saas.Memberships()}}}
+	for i, path := range paths {
+		d.Local = append(d.Local, Container{Path: "saas/" + path, Addr: netip.AddrFrom4([4]byte{10, 208, byte(i >> 8), byte(i)})})
+	}
+	return d
+}
+
+func TestNamedInstancesAreApart(t *testing.T) {
+	for _, c := range []struct {
+		client, server   string
+		declared, direct bool // through the relay, and at the container's address
+	}{
+		{"front", "app/acme", true, true},
+		{"app/acme", "front", true, true},
+		{"app/acme", "app/bolt", false, false},
+		{"app/acme", "db/acme", true, false},
+		{"app/acme", "db/bolt", false, false},
+		{"db/acme", "app/bolt", false, false},
+		{"report/acme", "db/acme", true, false},
+		{"report/acme", "db/bolt", false, false},
+		{"room/acme", "room/bolt", true, true},
+		{"room/acme", "app/bolt", false, false},
+		{"app/acme", "room/bolt", false, false},
+		{"shard/acme", "shard/bolt", true, false},
+		{"shard/acme", "db/acme", false, false},
+	} {
+		d := newPoolsDirectory(true, c.client, c.server)
+		client, server := d.Local[0], d.Local[1]
+		port := tree.Address{Path: server.Path, Name: "main"}
+		if c.server != "front" {
+			port.Pool = path.Dir(server.Path)
+		}
+		s := d.Networks.Separate(map[netip.Addr]string{client.Addr: client.Path, server.Addr: server.Path})
+		direct := slices.Contains(s.Links, [2]uint32{s.Classes[client.Addr], s.Classes[server.Addr]})
+		if declared := d.MayConnect(client.Addr, &port, netip.AddrPort{}); declared != c.declared || direct != c.direct {
+			t.Errorf("P44: from %s to %s: a declared port is open: %v, the address is open: %v", c.client, c.server, declared, direct)
+		}
+	}
+	if newPoolsDirectory(false).Networks.Hides("saas/app/acme", "saas/app/bolt") {
+		t.Error("a tree has changed before its first apply at level 9")
+	}
+}
+
+func TestRouterHasOneClassForAllNames(t *testing.T) {
+	var instances []string
+	for i := range 1000 {
+		instances = append(instances, fmt.Sprint("app/name-", i), fmt.Sprint("db/name-", i))
+	}
+	d, paths := newPoolsDirectory(true, append(instances, "front")...), make(map[netip.Addr]string)
+	for _, c := range d.Local {
+		paths[c.Addr] = c.Path
+	}
+	if s := d.Networks.Separate(paths); len(s.Links) != 3 {
+		t.Errorf("want links only for front, to itself and to and from app; got %d", len(s.Links))
 	}
 }

@@ -4,14 +4,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/tree"
 )
 
 // MaxWriters limits Order.Writers, because each writer of a volume gets the whole list.
 const MaxWriters = 100
 
-// ListWriters returns the writers of those volumes in the list that are shared.
-func ListWriters(s *tree.Spec, volumes []tree.Volume) (writers []tree.VolumeWriter) {
+// ListWriters returns the writers of those volumes in the list that are shared. Their subfolders are those of the given
+// instance, which may be empty.
+func ListWriters(s *tree.Spec, volumes []tree.Volume, instance string) (writers []tree.VolumeWriter) {
 	var walk func(parent string, children []tree.ChildSpec)
 	walk = func(parent string, children []tree.ChildSpec) {
 		for i := range children {
@@ -20,7 +22,7 @@ func ListWriters(s *tree.Spec, volumes []tree.Volume) (writers []tree.VolumeWrit
 			if c.Program == nil {
 				continue
 			}
-			for _, v := range c.Program.Volumes {
+			for _, v := range expand.FillPaths(c.Program, instance).Volumes {
 				if v.ReadOnly || !slices.ContainsFunc(volumes, func(other tree.Volume) bool { return other.Shared && other.Name == v.Name }) {
 					continue
 				}

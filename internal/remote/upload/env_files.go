@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/model/envfile"
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -72,6 +73,9 @@ func (u folderUse) listRequiredEnvFiles() (entries []string) {
 func (u folderUse) findEntry(name string) string {
 	if !path.IsAbs(name) {
 		name = path.Join(u.child.Program.Dir, name)
+	}
+	if u.child.Program.FillsInstance && expand.HasInstance(name) {
+		return ""
 	}
 	entry := path.Clean(name)
 	if u.mount != nil {

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/storage/folder"
@@ -161,6 +162,9 @@ func (c imageCheck) fullCommand() []string {
 // describeMissingProgram returns a warning if the container certainly has no such program, and otherwise "".
 func (c imageCheck) describeMissingProgram(name string) string {
 	workingDir := c.program.Dir
+	if expand.HasInstance(workingDir) {
+		return ""
+	}
 	if workingDir == "" {
 		workingDir = "/" + c.config.WorkingDir
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/remote/source"
 	"github.com/selfware/selfware/internal/storage/folder"
@@ -93,7 +94,7 @@ func architectureWarning(u folderUse, architectures map[string]string) string {
 
 // programWarning checks the working directory and the program of a child against its folder.
 func programWarning(u folderUse, architectures map[string]string) string {
-	if u.local == nil {
+	if u.local == nil || expand.HasInstance(u.child.Program.Dir) {
 		return ""
 	}
 	p, m := u.child.Program, u.local.Manifest

@@ -109,7 +109,7 @@ func (w *volumeWriter) lookUpUser(ctx context.Context) error {
 func listWriters(s tree.Spec, volume string) (writers []*volumeWriter) {
 	programs := make(map[string]*tree.Program)
 	s.EachProgram(func(path string, p *tree.Program) { programs[path] = p })
-	for _, w := range volumeuse.ListWriters(&s, []tree.Volume{{Name: volume, Shared: true}}) {
+	for _, w := range volumeuse.ListWriters(&s, []tree.Volume{{Name: volume, Shared: true}}, "") {
 		writers = append(writers, &volumeWriter{VolumeWriter: w, program: programs[w.Path]})
 	}
 	return writers

@@ -17,7 +17,7 @@ const maxNetworkNotes = 10
 // networkNotes says what the containers of a running tree will no longer reach. The diff does not show that, and nothing restarts.
 func networkNotes(v fsm.View, next *tree.Spec) []string {
 	t := v.Tree(next.Name)
-	if t == nil || t.IsDeleted() || len(next.Networks) == 0 {
+	if t == nil || t.IsDeleted() || !next.SeparatesContainers() {
 		return nil
 	}
 	return describeLostReach(new(t.Spec()), next)
@@ -34,11 +34,19 @@ func describeLostReach(running, next *tree.Spec) (notes []string) {
 		if !existed || !p.HasOwnNetwork() || len(notes) > maxNetworkNotes {
 			return
 		}
-		var lost []string
+		var lost, lostNames []string
 		for _, server := range paths {
-			if server != client && was.SharesNetworkWith(before[server]) && !after[client].SharesNetworkWith(after[server]) {
-				lost = append(lost, strings.TrimPrefix(server, next.Name+"/"))
+			short, sharesNetwork := strings.TrimPrefix(server, next.Name+"/"), after[client].SharesNetworkWith(after[server])
+			switch {
+			case server != client && was.SharesNetworkWith(before[server]) && !sharesNetwork:
+				lost = append(lost, short)
+			case sharesNetwork && was.ConnectsAllWith(before[server]) && !after[client].ConnectsAllWith(after[server]):
+				lostNames = append(lostNames, short)
 			}
+		}
+		if len(lostNames) > 0 {
+			notes = append(notes, "an instance of "+client+" will no longer reach the instances with other names in "+textutil.AndList(lostNames)+
+				"; if it must, give their network `across_names: true`")
 		}
 		if len(lost) > maxNetworkNotes {
 			lost = append(lost[:maxNetworkNotes], fmt.Sprintf("%d more", len(lost)-maxNetworkNotes))
@@ -51,7 +59,7 @@ func describeLostReach(running, next *tree.Spec) (notes []string) {
 		}
 	})
 	if len(notes) > maxNetworkNotes {
-		notes[maxNetworkNotes] = "because of their networks, further containers will reach less too"
+		notes = append(notes[:maxNetworkNotes], "because of their networks, further containers will reach less too")
 	}
 	return notes
 }

@@ -23,3 +23,17 @@ func TestPlanSaysWhatNetworksCutOff(t *testing.T) {
 		t.Errorf("the second deploy has the notes %q", got)
 	}
 }
+
+func TestPlanSaysThatNamesAreKeptApart(t *testing.T) {
+	pool := tree.ChildSpec{ID: "tenants", Pool: &tree.Pool{Named: true}, Program: &tree.Program{Container: new(tree.Container)}}
+	running := &tree.Spec{Name: "saas", Children: []tree.ChildSpec{pool}}
+	next := &tree.Spec{Name: "saas", HasLevel9Rules: true, Children: running.Children}
+	want := "an instance of saas/tenants will no longer reach the instances with other names in tenants; if it must, give their network `across_names: true`"
+	if got := describeLostReach(running, next); !next.SeparatesContainers() || !slices.Equal(got, []string{want}) {
+		t.Errorf("got %q", got)
+	}
+	next.Networks = map[string]tree.Network{tree.DefaultNetwork: {AcrossNames: true}}
+	if got := describeLostReach(running, next); got != nil {
+		t.Errorf("with across_names: got %q", got)
+	}
+}

@@ -11,6 +11,7 @@
 //   - P27, with random ports, sizes and orders of closing while agents are killed and upgraded, and with every pair that
 //     must not reach each other, after restarts, moves and a flush of the firewall. SELFWARE_SEED chooses the transfers.
 //   - P42, for separate networks on two nodes, and during an update and its rollback.
+//   - P44, for two named pools on two nodes.
 //   - P13 and P19 for an exclusive container, and that a container is no local account of the API.
 //   - P18 while a node is unreachable, but not lost.
 //   - Redis Sentinel, Alertmanager and Erlang. Each forms a cluster by names alone, and survives a killed node.

@@ -1,6 +1,7 @@
 package nettest
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"path"
@@ -108,6 +109,41 @@ func TestNetworksChangeWhenTheUpdateEnds(t *testing.T) {
 		}
 		if now := s.findContainer("shop/app"); now.namespace != app.namespace {
 			t.Error("a change of networks has restarted shop/app")
+		}
+	})
+}
+
+// TestNamesKeepContainersApart is the checker of P44.
+func TestNamesKeepContainersApart(t *testing.T) {
+	needSuite(t)
+	runOnSite(t, 2, func(s *site) {
+		file := s.formatWitnesses("saas", "id: front, nodes: [n1]")
+		for id, keys := range map[string]string{"app": "nodes: [n1], uses: {DB: db}", "db": "nodes: [n2]"} {
+			file += fmt.Sprintf("  - {id: %s, pool: {named: true, template: {%s, run: /witness %s %d %d, %s, %s}}}\n",
+				id, keys, witnessWord, declaredPort, undeclaredPort, declare, s.witnessKeys)
+		}
+		s.Submit(file)
+		for _, pool := range []string{"saas/app", "saas/db"} {
+			s.CLI("instances", "add", "--data", s.Nodes[0].Dir, pool, "acme", "bolt")
+		}
+		s.waitUntilRunning("saas")
+		front, app, ownDB := s.findContainer("saas/front"), s.findContainer("saas/app/acme"), s.findContainer("saas/db/acme")
+		others := []host{s.findContainer("saas/app/bolt"), s.findContainer("saas/db/bolt")}
+		s.waitForGreeting(app, joinPort(netmap.NamedHost(ownDB.name), declaredPort), ownDB)
+		for _, other := range others {
+			name := netmap.NamedHost(other.name)
+			s.waitForGreeting(front, joinPort(name, declaredPort), other)
+			s.waitForGreeting(front, joinPort(other.addr, undeclaredPort), other)
+			service, err := front.lookUp(name)
+			check(t, err)
+			s.requireUnknown("by default", app, name)
+			s.requireUnreachable("P44: by default", append(listRoutes(app, other, service[0]), listRoutes(ownDB, other, service[0])...)...)
+		}
+
+		s.Submit("networks: {default: {across_names: true}}\n" + file)
+		for _, other := range others {
+			s.waitForGreeting(app, joinPort(netmap.NamedHost(other.name), declaredPort), other)
+			s.waitForGreeting(app, joinPort(other.addr, undeclaredPort), other)
 		}
 	})
 }

@@ -234,6 +234,7 @@ var bugs = []bug{
 	{name: "node-not-protected", promise: "P26", what: "the keeper and the agent have no precedence over the children", pkg: "jepsen-lite", test: "TestLoadRun", says: "undisturbed   P26      NOT VALID", budget: 10 * time.Minute},
 	bug{name: "client-address-not-marked", what: "a container sees the router instead of the relay's client"}.inNetworkSuite("TestExactBytesAndRealAddresses"),
 	{name: "networks-not-checked", promise: "P42", what: "a container reaches a declared port on a network that it lacks", pkg: "internal/model/netmap", test: "TestNetworksDecideOnDeclaredPorts", says: "P42: "},
+	{name: "names-not-apart", promise: "P44", what: "a named instance uses the port of another name", pkg: "internal/model/netmap", test: "TestNamedInstancesAreApart", says: "P44: "},
 	bug{name: "tree-not-checked", what: "a container reaches the containers of other trees"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
 	bug{name: "container-not-marked", what: "a container reaches the closed ports of other nodes"}.inNetworkSuite("TestContainersReachNoClosedPort"),
 	bug{name: "forwarding-not-guarded", what: "the machine forwards packets for other machines"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
