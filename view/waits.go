@@ -219,7 +219,7 @@ func (w *treeWalk) whyNoNodeFits(c core.Inspected) string {
 // delays it.
 func (w *treeWalk) explainUnderWay() {
 	inTime := slices.DeleteFunc(w.underWay, func(c groupMember) bool {
-		f := w.checkWaitForStore(c.Inspected)
+		f := cmp.Or(w.checkWaitForMemory(c.Inspected), w.checkWaitForStore(c.Inspected))
 		if f == nil {
 			f = w.checkNotReadyYet(c)
 		}

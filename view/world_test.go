@@ -192,11 +192,13 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventCrashed, Detail: `cannot start "./x": ` + more}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
-	case "spawned", "started", "not-ready", "unhealthy", "file-changed":
+	case "spawned", "lacks-memory", "started", "not-ready", "unhealthy", "file-changed":
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventStarted}
 		if verb == "spawned" {
 			ev.Type, ev.PID = tree.EventSpawned, 7
+		} else if verb == "lacks-memory" {
+			ev.Type, ev.Detail = tree.EventWaits, "it needs about 100 MiB, and 60 MiB are free"
 		} else if verb == "not-ready" {
 			ev.NotReady = "503"
 		} else if verb == "unhealthy" {

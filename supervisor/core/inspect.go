@@ -25,7 +25,7 @@ func (t *Tree) IsExtra(c Inspected) bool { return t.extras.isExtra(c.n) }
 // worker becomes ready. It returns false if the worker is ready, or if there is no such deadline.
 func (t *Tree) ReadyDeadline(c Inspected) (time.Duration, bool) {
 	n := c.n
-	if n.life.isServing() {
+	if n.life.isServing() || t.trials.isHeldUpByMemory(n) {
 		return 0, false
 	}
 	for _, group := range t.updates.groups {

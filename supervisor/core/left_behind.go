@@ -22,7 +22,7 @@ func (tr *trials) isIgnoredByRollback(n *node) bool { return tr.wasFailing(n) &&
 // other instances then go back without it.
 func (p *schedule) hasFailedAsExpected(n *node) bool {
 	_, policy := p.nodes.plannedPolicy(n, tree.CauseUpdate)
-	return p.trials.isIgnoredByRollback(n) && (n.life.Restarts > 0 || p.hasReached(n.life.Since+policy.Deadline))
+	return p.trials.isIgnoredByRollback(n) && (n.life.Restarts > 0 || !n.life.WaitsForMemory && p.hasReached(n.life.Since+policy.Deadline))
 }
 
 // holdsUpNobody reports whether n was failing before the rollout, and the other workers can have their turns without it.

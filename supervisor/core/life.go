@@ -54,7 +54,11 @@ func (ls *lives) setLife(n *node, l life) {
 		l.Stop = nil
 	}
 	l.WasUnready = !l.isServing() && ls.nodes.staysUnready(n)
+	l.WaitsForMemory = l.WaitsForMemory && l.Phase == tree.PhaseStarting && !l.Spawned
 	n.life = l
+	if old.WaitsForMemory && !l.WaitsForMemory {
+		ls.restartAfterMemoryWait(n)
+	}
 	if !l.isActive() { // a paused child keeps its previous spec only while its life is active
 		ls.updates.applyPostponedSpec(n)
 	}

@@ -80,6 +80,8 @@ type life struct {
 	Skipped bool `json:"skipped,omitempty"`
 	// WasUnready keeps the result of staysUnready until the worker serves, even in later lives (failing.go).
 	WasUnready bool `json:"was_unready,omitempty" level:"8"`
+	// WaitsForMemory is set while the node holds back the start (memory_waits.go).
+	WaitsForMemory bool `json:"waits_for_memory,omitempty" level:"9"`
 }
 
 // phaseRemoved is the phase after the last life of a child that was removed from the spec.

@@ -232,7 +232,7 @@ func (p *schedule) finishPlanned() {
 		case l.Kept != nil && !n.hasBegunRestart(): // its process would otherwise miss the restart
 		case !n.shouldServe() && (l.Phase != tree.PhaseFailed || n.hasDownAncestor()):
 			p.add(func() { p.plans.setPlannedRestart(n, nil) })
-		case !n.hasBegunRestart(), p.isUnheard(n):
+		case !n.hasBegunRestart(), p.isUnheard(n), p.trials.isHeldUpByMemory(n):
 		case l.isServing():
 			if p.hasReached(n.minReadyAt(policy)) {
 				p.add(func() { p.plans.setPlannedRestart(n, nil) })

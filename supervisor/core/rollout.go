@@ -49,7 +49,7 @@ import (
 //     newest spec is not touched.
 //   - While the tree waits for trees that it comes after, no running worker is stopped for an update. If
 //     other trees keep a worker that is being updated from starting or stopping, its Deadline starts
-//     again when it may proceed.
+//     again when it may proceed. So does the Deadline of a worker that waits for memory (memory_waits.go).
 //   - Below a supervisor that does not run, a rollout stands still, and no other part of the rollout
 //     waits for it. An Edit of a failed tree starts the whole tree with the new spec.
 //

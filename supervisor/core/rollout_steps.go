@@ -121,7 +121,7 @@ func (tr *trials) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, 
 		return n.answerDeadline(p), true
 	case tr.startOrder.servesOnTrial(n):
 		return n.minReadyAt(p), true
-	case tr.compose.isCorrectionPending() && tr.compose.isHeldUpByMigration(n):
+	case tr.compose.isCorrectionPending() && tr.compose.isHeldUpByMigration(n), tr.isHeldUpByMemory(n):
 		return 0, false
 	}
 	return n.watch.Since + p.Deadline, tr.canFailTrial(n) && !tr.otherTrees.isBlockedByOtherTrees(n) && !tr.waits.isHeldBySibling(n)

@@ -33,6 +33,7 @@ import (
 //	ask PATH [because=() gone]    the child asks to be moved
 //	silent PATH [gone]            the child has never sent a heartbeat
 //	unready PATH   ready PATH     the result of its readiness check changes
+//	lacks-memory PATH   admitted PATH   its node holds back its start, or no longer does
 //	files PATH                    a file that it watches has changed
 //	evict NODE lives=(..) [cause= to=]   retry PATH   the leader: they may leave; a child that it uses is up
 //	lose NODE [leased fenced restarted apart keep=(PATH,..) tied=(PATH,..)]
@@ -265,6 +266,10 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 		return tree.Retry{Path: path, Use: "shop/db"}
 	case "new-pid":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventStarted, PID: 8, NewPID: true}
+	case "lacks-memory":
+		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventWaits, Detail: "it needs about 100 MiB, and 60 MiB are free"}
+	case "admitted":
+		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventAdmitted}
 	case "spawned":
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventSpawned, PID: 7, Restarts: s.alone(path)}
 	case "crash":

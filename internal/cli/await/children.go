@@ -150,8 +150,9 @@ func (a *awaitedChildren) waitUntilDone() error {
 		default:
 			waiting.For(progress.Left(listStatuses(p.busy), len(p.busy)+len(p.ready), "children"))
 		}
-		if err == nil && len(p.busy) < fewestBusy && !a.c.IsSet("timeout") { // children may stop and start one after the other
-			fewestBusy = len(p.busy)
+		isAdvancing := len(p.busy) < fewestBusy || slices.ContainsFunc(p.busy, WaitsForMemory) // children may stop and start one after the other
+		if err == nil && isAdvancing && !a.c.IsSet("timeout") {
+			fewestBusy = min(fewestBusy, len(p.busy))
 			over.Reset(limit)
 		}
 		if !wait.Sleep(ctx, PollInterval) {

@@ -64,6 +64,10 @@ func FitsNowhere(t apitype.TreeStatus, ch apitype.ChildStatus) bool {
 	})
 }
 
+// WaitsForMemory reports whether the node of a worker holds back its start. The cluster waits for that without a limit, and so
+// does a command without --timeout.
+func WaitsForMemory(ch apitype.ChildStatus) bool { return ch.WaitsForMemory && !ch.Unreachable }
+
 // DescribeUnready says what a worker that moves or restarts is waiting for.
 func DescribeUnready(ch apitype.ChildStatus) string {
 	state, why := ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" ")

@@ -117,7 +117,7 @@ func (change Change) newConfirmation(ctx context.Context, cl *client.Client, tre
 }
 
 // Settled waits until the trees have settled, for at most --timeout. Unless that flag is given,
-// the time begins again while a rolling update or the conversion of a volume advances.
+// the time begins again while a rolling update or the conversion of a volume advances, and while a start waits for memory.
 func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) error {
 	problems := newWaitProblems(c.App.Writer, cl, trees, change.SecretEnv)
 	problems.printNew(c.Context, time.Now()) // before the timeout begins, because a lost node may delay the answer
@@ -150,7 +150,7 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 			if err != nil {
 				return t, err
 			}
-			if conversions.poll(ctx) {
+			if conversions.poll(ctx) || slices.ContainsFunc(t.Children, WaitsForMemory) {
 				updates.restartSteps()
 				restartTimeout()
 			}

@@ -57,7 +57,7 @@ func (s *slowStarts) explainWaits(ctx context.Context, t apitype.TreeStatus) {
 // explainMissingVolumes prints why volumes cannot be created, if their workers have waited for some seconds.
 func (s *slowStarts) explainMissingVolumes(ctx context.Context, t apitype.TreeStatus) {
 	waiting := slices.DeleteFunc(slices.Clone(t.Children), func(ch apitype.ChildStatus) bool {
-		return ch.Supervisor || ch.Status != "starting" || ch.PID != 0 || time.Since(ch.Since) < slowStartInterval
+		return ch.Supervisor || ch.Status != "starting" || ch.PID != 0 || ch.WaitsForMemory || time.Since(ch.Since) < slowStartInterval
 	})
 	if len(waiting) == 0 {
 		return

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -81,9 +83,17 @@ func restartAndWait(c *cli.Context, cl *client.Client) error {
 	if err := sendVerbToAll(c, "restart"); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
-	defer cancel()
-	ready, err := r.waitUntilReady(ctx, fetch)
+	ctx, cancel := context.WithCancelCause(c.Context)
+	defer cancel(nil)
+	over := time.AfterFunc(c.Duration("timeout"), func() { cancel(context.DeadlineExceeded) })
+	defer over.Stop()
+	ready, err := r.waitUntilReady(ctx, func(ctx context.Context) ([]apitype.TreeStatus, error) {
+		trees, err := fetch(ctx)
+		if !c.IsSet("timeout") && slices.ContainsFunc(r.selectWorkers(trees), await.WaitsForMemory) {
+			over.Reset(c.Duration("timeout"))
+		}
+		return trees, err
+	})
 	if err != nil {
 		return signals.ExplainInterrupt(c, err, "the restart continues", "`selfware-node status` shows its progress")
 	}
@@ -163,6 +173,8 @@ func (r restartingChildren) checkProgress(trees []apitype.TreeStatus) (p restart
 		case ch.RestartFailed != "", ch.Status == "failed", ch.Nowhere && !ch.Extra && !was.Nowhere, crashed:
 			p.failed = append(p.failed, ch)
 		case ch.Nowhere && was.Nowhere:
+		case await.WaitsForMemory(ch): // first, because the progress line names only a few
+			p.busy = slices.Insert(p.busy, 0, await.DescribeUnready(ch))
 		case !await.IsReady(ch), ch.Planned == string(tree.CauseOperator):
 			p.busy = append(p.busy, await.DescribeUnready(ch))
 		case ch.Extra:

@@ -82,6 +82,8 @@ func describeRollout(r *apitype.Rollout, s Style) string {
 		return textutil.JoinClauses(line, Clean(view.DescribeAwaitedNodes(r.SuspectNodes)), Clean(r.Why))
 	case r.Migration != "":
 		line += ", waiting for the running migration " + Clean(r.Migration)
+	case r.MemoryWaits > 0:
+		return textutil.JoinClauses(line+", "+Clean(describeMemoryWaits(r)), Clean(r.Why))
 	case n == 0:
 		line += ", waiting until the next child can be updated"
 	case n > 3:
@@ -96,6 +98,11 @@ func describeRollout(r *apitype.Rollout, s Style) string {
 		line += ": " + Clean(r.Why)
 	}
 	return line
+}
+
+// describeMemoryWaits says how many children of an update wait for memory, and where.
+func describeMemoryWaits(r *apitype.Rollout) string {
+	return textutil.Count(r.MemoryWaits, "child waits", "children wait") + " for free memory on " + strings.Join(r.MemoryNodes, ", ")
 }
 
 // adviseOnHaltedUpdate returns the commands that end the halt of an update, or "" if it is not halted.

@@ -41,6 +41,8 @@ type settlingTree struct {
 	lastMigration string    // that the update waited for when it was last in progress
 	revertedAt    time.Time // when a finished rollback was first seen
 
+	hasExplainedMemory bool // a wait for memory was printed
+
 	lastCrash    childFailure
 	gaveUp       childFailure // the first crash after which a worker or its supervisor gave up
 	failedUpdate childFailure // the failure that halted the update or rolled it back
@@ -101,6 +103,8 @@ func ShortStatus(ch apitype.ChildStatus) string {
 		return "its node " + ch.Node + " does not answer"
 	case isUnready(ch):
 		return "not ready"
+	case ch.WaitsForMemory:
+		return "waits for free memory on " + ch.Node
 	}
 	return ch.Status
 }

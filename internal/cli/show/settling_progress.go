@@ -53,6 +53,8 @@ func describeStep(r *apitype.Rollout) string {
 	switch {
 	case r.Total == 0:
 		return ""
+	case r.MemoryWaits > 0:
+		step += ", " + describeMemoryWaits(r)
 	case len(r.Trying) == 1:
 		step += ", now " + r.Trying[0]
 	case len(r.Trying) > 1:
@@ -107,6 +109,10 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 		t.lastMigration = r.Migration
 	}
 	for _, ch := range now.Children {
+		if ch.WaitsForMemory && !t.hasExplainedMemory {
+			t.hasExplainedMemory = true
+			fmt.Fprintln(t.W, "  "+Clean(ch.Reason)+"; no deadline runs during such a wait")
+		}
 		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere
 		if inTrouble && !ch.Supervisor && !ch.StandIn && !t.noticed[ch.Path] && len(t.noticed) < maxListedChildren {
 			t.noticed[ch.Path] = true

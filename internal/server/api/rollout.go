@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"net/http"
+	"slices"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
@@ -26,6 +27,14 @@ func (p *stateReader) rolloutStatus(t *core.Tree) *apitype.Rollout {
 		Migration: r.Migration, Correction: r.Correction, SuspectNodes: p.reports.NodesAwaitedByUpdate(p.v, t),
 		SecondsLeft: int(math.Ceil(t.EstimateRollout().Seconds())),
 	}
+	for _, path := range r.Trying {
+		if c, found := t.Find(path); found && c.WaitsForMemory() {
+			st.MemoryWaits++
+			st.MemoryNodes = append(st.MemoryNodes, p.names.nameOf(c.Node()))
+		}
+	}
+	slices.Sort(st.MemoryNodes)
+	st.MemoryNodes = slices.Compact(st.MemoryNodes)
 	if r.Next > 0 {
 		at := p.wallTime(r.Next)
 		st.Until = &at

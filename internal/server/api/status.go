@@ -361,6 +361,7 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
 		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
 		Revision: c.Revision, KeptRevision: c.KeptRevision, NotReady: c.NotReady, Extra: c.Extra, StandIn: c.StandIn, Named: c.Named, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
+		WaitsForMemory: c.WaitsForMemory,
 	}
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wallTime(c.Since)
