@@ -133,6 +133,9 @@ type Config struct {
 	Folders func(treeName, instance string, p *tree.Program) *claim.Folders
 	// CheckProgram, if set, returns what this node lacks to start a program, for a life that begins asleep. It may block.
 	CheckProgram func(*tree.Program) error
+	// MeasureMemory, if set, measures the node and the children with the given pids. It may block. Without it, a deploy wakes
+	// sleepers at once.
+	MeasureMemory func(pids []int) Memory
 	// Placed, if set, reports whether a child is assigned to this node. Orders do not show that, because
 	// a child that waits for its siblings has no order.
 	Placed func(path string) bool

@@ -30,6 +30,7 @@ import (
 	"github.com/selfware/selfware/internal/process/waitlist"
 	"github.com/selfware/selfware/internal/relay/control"
 	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/storage/diskusage"
 	"github.com/selfware/selfware/internal/storage/store/host"
 	"github.com/selfware/selfware/tree"
@@ -342,6 +343,7 @@ func (n *Node) openAgent() (err error) {
 	}
 	if n.runner != nil {
 		cfg.KeeperChecks, cfg.AnswerKeeper = n.runner.KeeperChecks(), n.runner.AnswerKeeper
+		cfg.MeasureMemory = func(pids []int) agent.Memory { return agent.Memory(usage.MeasureMemory(pids)) }
 		cfg.CheckProgram = func(p *tree.Program) error { return storeNode{n}.CanStart(context.Background(), p) }
 	}
 	if n.agent, err = agent.New(cfg); err != nil {

@@ -206,6 +206,7 @@ func TestRolloutLine(t *testing.T) {
 		{rolls("updating", 2, "").Rollout, "updating (2 of 5 done), waiting until the next child can be updated"},
 		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting (1 of 5 done), waiting for b: a failed"},
 		{rolls("halted", 1, "a\x1b failed").Rollout, `halted (1 of 5 done): a\x1b failed ` + "(apply a fixed file, or run `rollout resume` or `rollout revert`)"},
+		{&apitype.Rollout{Status: "updating", Done: 1, Total: 5, MemoryWaits: 3, MemoryNodes: []string{"n1", "n2"}}, "updating (1 of 5 done), 3 children wait for free memory on n1, n2"},
 		{rolls("reverted", 5, "a failed").Rollout, "reverted to the previous revision: a failed"},
 		{&apitype.Rollout{Status: "reverted", Why: "asked by ann", RevertedAt: now}, "reverted to the previous revision at " + now.Local().Format(time.DateTime) + ": asked by ann"},
 	} {

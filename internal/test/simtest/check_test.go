@@ -86,6 +86,9 @@ func (s *sim) whyChildrenUnsettled() (why string) {
 func (s *sim) whyWorkerUnsettled(t *core.Tree, c tree.Status, lives []string) string {
 	switch c.Phase {
 	case tree.PhaseRunning:
+		if isSleeper(c.Path) && len(lives) == 0 {
+			return ""
+		}
 		if want := fmt.Sprintf("%s %v up=true", c.Node, c.Epoch); len(lives) != 1 || lives[0] != want {
 			return fmt.Sprintf("%s should run once, as %q, but runs as %q", c.Path, want, lives)
 		}

@@ -15,7 +15,8 @@
 // and mirrored volumes on a modelled DRBD (package drbdmodel), whose links and disks fail too.
 // TestSuspicions has the default profile, worker nodes, and children with and without
 // stand-ins. Its machines fall silent for 1 to 25 s, first among other faults, and then one at a
-// time while an operator updates, drains and scales.
+// time while an operator updates, drains and scales. TestSleepers has the default profile too, and
+// children with idle whose clients come about as often as they fall asleep.
 //
 // # Faults
 //
@@ -72,6 +73,8 @@
 //   - Within 3 s of a silence, each child that may have a stand-in has a process on a reachable machine, and
 //     nothing is placed on the silent machine. No other child gets a second process. The exit of a stand-in
 //     affects no other process, and at rest no stand-in is left (P38).
+//   - An exclusive sleeper never has two processes, and sleep counts no restart. After the heal all sleepers sleep, each serves
+//     a client from every machine, and a deploy tries them all within the memory of their machines (P47).
 //   - In scenes with a plain volume: no fault makes a node stop the process that uses it (P35).
 //   - A restart, update, move, drain or stop of a node costs no new connection to a port. Under
 //     any fault, none ends in order without its answer (P18).

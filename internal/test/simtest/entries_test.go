@@ -189,6 +189,7 @@ func (o *oracle) checkLife(d *tree.Decision) {
 	if d.Cause.Kind != tree.CauseCrash && d.Cause.Kind != tree.CauseExit || d.Cause.Path != d.Path || was == 0 {
 		return
 	}
+	o.checkSleepIsNoCrash(d, ref)
 	// P7: of one death there is one decision. A second one would be about the life
 	// that the first began.
 	if first, again := o.ends[ref]; again {

@@ -102,6 +102,7 @@ func (s *sim) notIn(o view.Overview, v fsm.View, runs map[string]bool, trees ...
 		for _, c := range v.Tree(name).Children() {
 			switch {
 			case c.Supervisor || runs[c.Path] || slices.Contains(atRest, c.Phase):
+			case isSleeper(c.Path) && c.Phase == tree.PhaseRunning:
 			case listed[c.Path]:
 				s.list.listed++
 			default:

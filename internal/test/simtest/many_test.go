@@ -183,7 +183,7 @@ func (s *sim) sameInstances(t *core.Tree, shape tree.Spec) {
 	for _, c := range t.Children() {
 		if r := t.Kin(c.Path); r != "" && slices.Contains(eachOf(shape), r) {
 			each = append(each, c.Path)
-		} else if !c.Supervisor && parent(c.Path) != siteNames { // names are no part of a spec
+		} else if !c.Supervisor && parent(c.Path) != siteNames && parent(c.Path) != sleepingNames { // names are no part of a spec
 			has = append(has, c.Path)
 		}
 	}

@@ -43,6 +43,8 @@ type Plan struct {
 	// Site: the machines have stores, and run the tree of site_test.go. Silences happen to it after the heal.
 	Site     bool      `json:",omitempty"`
 	Silences []Silence `json:",omitempty"`
+	// Sleepers: clients wake the children of one more tree, whose wakes and deploys are checked after the heal.
+	Sleepers bool `json:",omitempty"`
 	// Restart is a "stop-all" after the heal. Every child must return to its node.
 	Restart *Fault `json:",omitempty"`
 	Safety  time.Duration

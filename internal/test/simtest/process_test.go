@@ -203,6 +203,7 @@ func (p *process) run() {
 		Node: p.self(), Labels: labels, Runner: table, Ports: p.ports, Dial: p.dial, Silence: times.Hush(), Alone: times.Alone,
 		End:   func() { p.endChildren(a, times.Renew) },
 		Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence}, Clock: p.m.clock, Health: p.health,
+		WaitingStarts: p.m.procs.TakeWaitingStarts(), MeasureMemory: p.m.measureMemory,
 		Reported: reported, Seed: s.opt.seed + p.m.seq, Logger: s.log.With("node", p.m.name+"."+p.boot, "part", "agent"),
 	})
 	if err != nil {
@@ -323,6 +324,15 @@ func (t *procTable) Stop(ref tree.Ref, why string) { t.call(func() { t.Table.Sto
 
 // Settle implements agent.Processes.
 func (t *procTable) Settle(ref tree.Ref) { t.call(func() { t.Table.Settle(ref) }) }
+
+// MarkAsleep implements agent.Processes. A new agent calls it before it runs, so it does not wait for the end of a pause.
+func (t *procTable) MarkAsleep(ref tree.Ref, isAsleep bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.dead {
+		t.Table.MarkAsleep(ref, isAsleep)
+	}
+}
 
 // Hold implements agent.Processes.
 func (t *procTable) Hold(until time.Duration) { t.call(func() { t.Table.Hold(until) }) }

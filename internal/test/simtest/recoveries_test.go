@@ -93,7 +93,7 @@ func (s *sim) checkTokensGrow() {
 		case !l.Exclusive || l.Start.IsZero():
 		case i < 0:
 			s.failf("P1: %v has no fencing token", &l)
-		case l.Env[i] <= newest[l.Path]:
+		case l.Env[i] < newest[l.Path], l.Env[i] == newest[l.Path] && !l.IsWake:
 			s.failf("P1: %v has %s, after %s", &l, l.Env[i], newest[l.Path])
 		default:
 			newest[l.Path] = l.Env[i]

@@ -23,7 +23,7 @@ type ports struct{ *control.Controller }
 // Shut implements agent.Ports. The controller stops a child with ports under its lock, and the calls of a paused
 // process wait, which in a bubble nobody may do with a lock.
 func (p ports) Shut(ref tree.Ref, stop func()) {
-	if name := tree.TreeName(ref.Path); name != servedTree && name != siteTree {
+	if name := tree.TreeName(ref.Path); name != servedTree && name != siteTree && name != sleepersTree {
 		p.Controller.Shut(ref, stop)
 		return
 	}

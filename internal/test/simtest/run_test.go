@@ -51,6 +51,10 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		if p.Site {
 			s.startSite()
 		}
+		var visitors *clients
+		if p.Sleepers {
+			visitors = s.startSleepers()
+		}
 		for _, tree := range p.Trees {
 			s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree})
 		}
@@ -69,6 +73,10 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		}
 		if p.Site {
 			s.runSilences(p)
+		}
+		if p.Sleepers {
+			visitors.end()
+			s.checkSleepersAtRest(p.settleLimit())
 		}
 		if p.Restart != nil {
 			s.checkRestartOfAll(*p.Restart, p.settleLimit())
@@ -210,6 +218,9 @@ var healthy = simproc.Script{Latency: 3 * time.Millisecond, UpAfter: 10 * time.M
 // resolveTarget returns the machine that a fault names, or nil if there is none right now.
 func (s *sim) resolveTarget(name string) *machine {
 	if child, ok := strings.CutPrefix(name, "host of "); ok {
+		if isSleeper(child) {
+			return s.machineOfSleeper(child)
+		}
 		return s.machineRunning(child)
 	}
 	if strings.Contains(name, " of ") {

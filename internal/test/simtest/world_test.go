@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/cryptotest"
 	"testing/synctest"
@@ -62,6 +63,8 @@ type options struct {
 
 // sim is one cluster in a bubble. The bubble's main goroutine drives it.
 type sim struct {
+	isMemoryFull atomic.Bool // no machine has free memory
+
 	t        *testing.T
 	opt      options
 	began    time.Time

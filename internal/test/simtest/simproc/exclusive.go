@@ -41,12 +41,15 @@ func (o Overlap) String() string {
 }
 
 // Doubles lists the overlaps of exclusive lives, anywhere.
-func (w *World) Doubles() (found []Overlap) {
+func (w *World) Doubles() []Overlap { return w.DoublesAmong(func(l *Life) bool { return l.Exclusive }) }
+
+// DoublesAmong is like Doubles, for the lives that isExclusive selects.
+func (w *World) DoublesAmong(isExclusive func(*Life) bool) (found []Overlap) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	byPath := make(map[string][]*Life)
 	for _, l := range w.lives {
-		if !l.Exclusive || l.Start.IsZero() {
+		if !isExclusive(l) || l.Start.IsZero() {
 			continue
 		}
 		for _, m := range byPath[l.Path] {

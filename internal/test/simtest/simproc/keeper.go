@@ -30,6 +30,27 @@ func (t *Table) settle(key string) {
 	t.kept = slices.DeleteFunc(t.kept, func(e agent.Event) bool { return e.Key == key })
 }
 
+// MarkAsleep implements agent.Processes.
+func (t *Table) MarkAsleep(ref tree.Ref, isAsleep bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.sleepers = slices.DeleteFunc(t.sleepers, func(r tree.Ref) bool { return r == ref })
+	if isAsleep {
+		t.sleepers = append(t.sleepers, ref)
+	}
+}
+
+// TakeWaitingStarts returns agent.Config.WaitingStarts for a new agent, which begins a list of its own.
+func (t *Table) TakeWaitingStarts() (entries []string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, ref := range t.sleepers {
+		entries = append(entries, agent.Key(ref)+" asleep") // as runner.CutAsleepMark reads it
+	}
+	t.sleepers = nil
+	return entries
+}
+
 // Unsettled lists the ends that the next agent would be told of.
 func (t *Table) Unsettled() (keys []string) {
 	t.mu.Lock()

@@ -34,8 +34,5 @@ func (*Table) Hurry(tree.Ref, time.Duration) {}
 // ReloadFiles does nothing: the table watches no files.
 func (*Table) ReloadFiles(tree.Ref) {}
 
-// MarkAsleep does nothing: the table keeps no list for the next agent.
-func (*Table) MarkAsleep(tree.Ref, bool) {}
-
 // Retain does nothing: the table keeps nothing from one process to the next.
 func (*Table) Retain(func(path string) bool) {}

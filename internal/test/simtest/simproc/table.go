@@ -26,17 +26,18 @@ type Table struct {
 	node    string
 	machine Machine
 
-	mu     sync.Mutex
-	events chan agent.Event    // to the agent of the time
-	lives  map[string]*process // by key
-	away   bool                // there is no agent
-	kept   []agent.Event       // ends that no agent has settled, oldest first
-	heirs  []link.Life         // what of kept the agent that begins finds beside lives
-	until  time.Duration       // of Hold
-	fence  *time.Timer         // when until has passed
-	frozen bool
-	thaws  int      // so far
-	due    []func() // what time brought while frozen
+	mu       sync.Mutex
+	events   chan agent.Event    // to the agent of the time
+	lives    map[string]*process // by key
+	away     bool                // there is no agent
+	kept     []agent.Event       // ends that no agent has settled, oldest first
+	heirs    []link.Life         // what of kept the agent that begins finds beside lives
+	sleepers []tree.Ref          // of MarkAsleep
+	until    time.Duration       // of Hold
+	fence    *time.Timer         // when until has passed
+	frozen   bool
+	thaws    int      // so far
+	due      []func() // what time brought while frozen
 }
 
 // Machine is what a table must know of the machine it is on. The zero value is one
@@ -201,6 +202,10 @@ func (t *Table) KillAll() {
 		ref, _ := agent.ParseKey(e.Key)
 		t.world.forgotten(ref)
 	}
+	for _, ref := range t.sleepers {
+		t.world.forgotten(ref)
+	}
+	t.sleepers = nil
 	if t.frozen {
 		t.world.thaw(t.node)
 	}

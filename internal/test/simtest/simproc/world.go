@@ -55,6 +55,7 @@ type Life struct {
 	Env       []string
 	Volumes   []string // their full names
 	Exclusive bool
+	IsWake    bool      // a client has woken the life, which may have had processes before
 	Alone     int       // how often its node had restarted it alone
 	Begun     time.Time // when the agent asked for it
 	Start     time.Time // when it executed; zero: never
@@ -162,12 +163,14 @@ func (w *World) Running() []Life {
 }
 
 // Repeats lists the lives whose epoch was begun more than once. The node that began
-// it may begin it again alone, and counts how often.
+// it may begin it again alone, and counts how often, or for a wake.
 func (w *World) Repeats() []Life {
 	seen := make(map[tree.Ref]Life)
 	var out []Life
 	for _, l := range w.Lives() {
-		if last, ok := seen[l.Ref]; ok && (last.Node != l.Node || l.Alone != last.Alone+1) || !ok && l.Alone != 0 {
+		last, ok := seen[l.Ref]
+		isNext := l.Alone == last.Alone+1 || l.IsWake && l.Alone == last.Alone
+		if ok && (last.Node != l.Node || !isNext) || !ok && l.Alone != 0 {
 			out = append(out, l)
 		}
 		seen[l.Ref] = l
@@ -215,7 +218,7 @@ func (w *World) begin(node string, launch agent.Launch) (*Life, Script, int) {
 	w.begun[ref.Path]++
 	w.pid++
 	l := &Life{Ref: ref, Node: node, Argv: launch.Program.Argv, Env: slices.Clone(launch.Env), Alone: launch.Restarts,
-		Exclusive: launch.Exclusive, Volumes: VolumesOf(launch), Begun: time.Now()}
+		Exclusive: launch.Exclusive, IsWake: launch.IsWake, Volumes: VolumesOf(launch), Begun: time.Now()}
 	w.lives = append(w.lives, l)
 	w.byRef[ref] = l
 	return l, s, w.pid
