@@ -14,7 +14,7 @@ func idleEntry() entry[draft] {
 
 // checkIdle reports the key idle on a worker that no client could wake, or that has several instances behind one address.
 func (c *checker) checkIdle(d *draft) {
-	if d.program.Idle == 0 {
+	if d.program.Idle == 0 || d.program.Func != "" { // checkFuncKeys has reported it for a function
 		return
 	}
 	at, worker := d.nodeFor("idle"), d.toSpec()

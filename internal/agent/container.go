@@ -131,7 +131,7 @@ func (a *Agent) updateHosts() {
 	for path, e := range a.table.children { // order-free: each container has its own file
 		for i := range e.child.orders {
 			o := &e.child.orders[i]
-			if o.program != nil && o.program.Container != nil && e.findLife(o.epoch) != nil {
+			if l := e.findLife(o.epoch); o.program != nil && o.program.Container != nil && l != nil && !l.sleep.hasNoProcess() {
 				_, hosts := hostsOf(path, o, services, networks)
 				a.cfg.Runner.SetHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
 			}

@@ -45,12 +45,16 @@ func (a *Agent) updatePauses(orders []link.Order) {
 }
 
 // freeUnneededResources frees what the process table keeps for children that, according to the orders
-// and the lease, will not start here again. Otherwise their ports or locks would stay taken.
+// and the lease, will not start here again. Otherwise their ports or locks would stay taken. A sleeper keeps
+// nothing either: a stored listener would be on the wrong port at its wake, or block the right one.
 func (a *Agent) freeUnneededResources() {
 	a.cfg.Runner.Retain(func(path string) bool {
 		e := a.table.children[path]
 		if e == nil || len(e.child.orders) == 0 {
 			return !a.hasSettledSession() || a.cfg.Placed != nil && a.cfg.Placed(path)
+		}
+		if l := e.findLife(e.newestOrderedEpoch()); l != nil && (l.sleep.phase == dozing || l.sleep.phase == asleep) {
+			return false
 		}
 		return !e.findOrder(e.newestOrderedEpoch()).exclusive || a.lease.state != leaseExpired
 	})

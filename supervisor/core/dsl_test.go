@@ -207,6 +207,8 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Program.Argv, c.Program.Func = nil, value
 	case "grace":
 		c.Program.Grace, err = time.ParseDuration(value)
+	case "idle":
+		c.Program.Idle, err = time.ParseDuration(value)
 	case "log_age":
 		c.Program.Log = &tree.Log{}
 		c.Program.Log.MaxAge, err = time.ParseDuration(value)

@@ -574,6 +574,9 @@ func (s *script) orders(node string, lent, program bool) string {
 		if o.Exclusive {
 			out.WriteString(" exclusive")
 		}
+		if o.Idle > 0 {
+			fmt.Fprintf(&out, " idle %v", o.Idle)
+		}
 		if o.Instance != "" {
 			out.WriteString(" instance " + o.Instance)
 		}

@@ -140,7 +140,7 @@ func (e *ExitCheck) fetchChildren(ctx context.Context) (children []apitype.Child
 // RecordProcesses remembers where the children have processes, in case their nodes are lost later.
 func (e *ExitCheck) RecordProcesses(children []apitype.ChildStatus) {
 	for _, ch := range children {
-		if ch.PID != 0 || ch.KeptOn != "" {
+		if ch.HasRun() || ch.KeptOn != "" {
 			e.processes[ch.Path] = ch
 		}
 		e.leased[ch.Path] = e.leased[ch.Path] || ch.Exclusive

@@ -86,9 +86,9 @@ func DescribeUnready(ch apitype.ChildStatus) string {
 	return show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, state, why))
 }
 
-// IsRunningWorker reports whether a child is a worker with a process. Jobs and extra instances do not count.
+// IsRunningWorker reports whether a child is a worker that has a process or is asleep. Jobs and extra instances do not count.
 func IsRunningWorker(ch apitype.ChildStatus) bool {
-	return !ch.Supervisor && ch.Job == nil && !ch.Extra && ch.PID != 0
+	return !ch.Supervisor && ch.Job == nil && !ch.Extra && ch.HasRun()
 }
 
 // IsUserOf reports whether the worker with this path runs and moves with a volume.

@@ -114,7 +114,7 @@ func printArrivals(w io.Writer, arrived []string) {
 func (m movingChildren) dropUnaffected(trees []apitype.TreeStatus) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && ch.PID == was.PID && ch.Status != "stopping" && ch.WaitsFor == "" {
+			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && (ch.PID == was.PID || ch.MaySleep()) && ch.Status != "stopping" && ch.WaitsFor == "" {
 				delete(m.before, ch.Path)
 			}
 		}
@@ -145,7 +145,7 @@ func (m movingChildren) checkProgress(trees []apitype.TreeStatus) (f moveProgres
 				continue
 			}
 			f.fingerprint += fmt.Sprintln(ch.Path, ch.Epoch, ch.Status)
-			runs := ch.PID != 0
+			runs := ch.HasRun()
 			switch {
 			case ch.Status == "failed", await.FitsNowhere(t, ch):
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s is not running on any node: %s", ch.Path, ch.Reason)))

@@ -297,7 +297,7 @@ func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
 			mayGetRoom = mayGetRoom || await.WillFreeRoom(ch)
-			if !ch.Supervisor && ch.Node == name && ch.PID != 0 {
+			if !ch.Supervisor && ch.Node == name && ch.HasRun() {
 				s.remaining = append(s.remaining, describeRemaining(ch))
 			}
 		}

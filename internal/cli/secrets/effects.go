@@ -77,7 +77,7 @@ func PredictEffects(workers []workerProgram, secrets []string) (e Effects) {
 			e.signaled = append(e.signaled, path)
 		case ch.KeptOn != "" && ch.Paused == nil && w.program.Restarting(changed) != 0:
 			e.ended = append(e.ended, ch)
-		case ch.PID == 0 || ch.Job != nil || ch.Paused != nil:
+		case !ch.HasRun() || ch.Asleep && w.program.Restarting(changed) == 0 || ch.Job != nil || ch.Paused != nil:
 			e.later = append(e.later, path)
 		default:
 			e.restarted = append(e.restarted, path)

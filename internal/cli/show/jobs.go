@@ -78,7 +78,7 @@ func printJobRuns(w io.Writer, j *apitype.JobStatus, s Style) {
 // describeRunningCount says how many workers of a tree are running. Jobs are counted separately, because
 // they need not run.
 func describeRunningCount(children []apitype.ChildStatus) string {
-	running, workers, jobs := 0, 0, 0
+	running, asleep, workers, jobs := 0, 0, 0, 0
 	for _, ch := range children {
 		switch {
 		case ch.Job != nil:
@@ -88,9 +88,15 @@ func describeRunningCount(children []apitype.ChildStatus) string {
 			if ch.Status == "running" {
 				running++
 			}
+			if status, _ := ch.ShownStatus(); status == apitype.StatusAsleep {
+				asleep++
+			}
 		}
 	}
 	text := fmt.Sprintf("%d of %s running", running, textutil.Count(workers, "child", "children"))
+	if asleep > 0 {
+		text += fmt.Sprintf(" (%d asleep)", asleep)
+	}
 	switch {
 	case jobs == 0:
 		return text

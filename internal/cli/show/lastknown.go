@@ -36,7 +36,7 @@ func Doubt(nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 		t := &trees[i]
 		for j := range t.Children {
 			ch := &t.Children[j]
-			if ch.Supervisor || ch.PID == 0 || hasLeader && ch.Status != "running" {
+			if ch.Supervisor || !ch.HasRun() || hasLeader && ch.Status != "running" {
 				continue
 			}
 			switch node := statusOf[ch.Node]; {

@@ -179,7 +179,8 @@ func printTreeTable(w io.Writer, tr apitype.TreeStatus, outputShown bool, s Styl
 			continue
 		}
 		ch.Reason = strings.Replace(ch.Reason, quote, "", 1)
-		row := []cell{textCell(ch.Path), statusCell(ch.Status), cellOrDash(ch.Node), numberCellOrDash(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(ch.Since))}
+		status, since := ch.ShownStatus()
+		row := []cell{textCell(ch.Path), statusCell(status), cellOrDash(ch.Node), numberCellOrDash(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(since))}
 		note := textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch))
 		if hasRevisionColumn {
 			row = slices.Insert(row, revisionColumn, numberCellOrDash(ch.Revision))
@@ -224,7 +225,7 @@ func describeChildState(ch apitype.ChildStatus) string {
 	case ch.Paused != nil && ch.Status == "running":
 		return textutil.JoinClauses(describePause(ch.Paused), describeChildReport(ch.Says))
 	case ch.Status == "running":
-		return textutil.JoinClauses(describeUpdateTurn(ch), describePlannedWait(ch), describeChildReport(ch.Says), describePortAddresses(ch))
+		return textutil.JoinClauses(describeUpdateTurn(ch), describePlannedWait(ch), describeChildReport(ch.Says), DescribeWakes(ch), describePortAddresses(ch))
 	case ch.Status == "unknown":
 		return textutil.JoinClauses(ch.Reason, describeUpdateTurn(ch), describePlannedWait(ch), describeChildReport(ch.Says))
 	}
@@ -240,6 +241,14 @@ func DescribeExtra(ch apitype.ChildStatus) string {
 		return "extra instance"
 	}
 	return ""
+}
+
+// DescribeWakes says how often a worker was woken in its current run. It returns "" if it never was.
+func DescribeWakes(ch apitype.ChildStatus) string {
+	if ch.Wakes == 0 {
+		return ""
+	}
+	return textutil.Count(ch.Wakes, "wake", "wakes")
 }
 
 // describePlannedWait says why the planned restart or move of a worker has not begun, or returns "".
@@ -361,7 +370,8 @@ func Tree(w io.Writer, tr apitype.TreeStatus, s Style) {
 		}
 		note := textutil.JoinClauses(describeRevision(tr, ch), describeChildInTree(ch))
 		note = textutil.JoinClauses(note, describeImage(ch))
-		t.rows = append(t.rows, []cell{textCell(drawTreeBranch(children, i) + name), statusCell(ch.Status), what, textCell(formatRestartsAndMoves(ch)), textCell(note)})
+		status, _ := ch.ShownStatus()
+		t.rows = append(t.rows, []cell{textCell(drawTreeBranch(children, i) + name), statusCell(status), what, textCell(formatRestartsAndMoves(ch)), textCell(note)})
 	}
 	widths := make([]int, 5)
 	for _, row := range t.rows {

@@ -84,7 +84,7 @@ func colorOf(word string) string {
 		return yellow
 	case "halted", "reverted", "failed", "lost", "fail", "escalate", "timed_out", "unavailable", "faulty":
 		return red
-	case "stopped", "left", "away":
+	case "stopped", "left", "away", "asleep":
 		return dim
 	case "start", "place", "resume", "reset":
 		return cyan

@@ -94,15 +94,19 @@ func printObstacles(w io.Writer, y apitype.Why, s Style) {
 
 // printChildState prints the state of a child and what it reports.
 func printChildState(w io.Writer, ch apitype.ChildStatus, s Style) {
-	fmt.Fprintf(w, "%s: %s", s.colorize(bold, Clean(ch.Path)), s.colorize(colorOf(ch.Status), ch.Status))
+	status, since := ch.ShownStatus()
+	fmt.Fprintf(w, "%s: %s", s.colorize(bold, Clean(ch.Path)), s.colorize(colorOf(status), status))
 	if at := formatNodeAndPID(ch); at != "" {
 		fmt.Fprintf(w, " %s", Clean(at))
 	}
 	if ch.Epoch > 0 {
 		fmt.Fprintf(w, ", epoch %d", ch.Epoch)
 	}
-	if a := s.formatAge(ch.Since); a != "-" {
+	if a := s.formatAge(since); a != "-" {
 		fmt.Fprintf(w, ", for %s", a)
+	}
+	if wakes := DescribeWakes(ch); wakes != "" {
+		fmt.Fprint(w, ", "+wakes)
 	}
 	fmt.Fprintln(w)
 	if ch.Status == "unknown" || ch.Unreachable || s.Person && releasedtext.HasSupervisorGivenUp(ch) {

@@ -120,7 +120,8 @@ func (m *model) stateCell(state string, s view.Severity, healthy bool) span {
 func (m *model) childCells(r *apitype.ChildRow) line {
 	c, remark := &r.Child, ""
 	healthy := c.Status == string(tree.PhaseRunning) && c.NotReady == "" && r.Running >= r.Wanted
-	state := m.stateCell(c.Status, r.Severity, healthy)
+	status, since := c.ShownStatus()
+	state := m.stateCell(status, r.Severity, healthy)
 	figures := line{{text: c.Node}, {}, {}, restartsCell(c.Budget), {text: fmt.Sprint(r.Restarts)}}
 	if r.Memory > 0 {
 		figures[1].text, figures[2].text = fmt.Sprintf("%.2f", r.CPU), formatMemory(r.Memory, r.MemoryLimit)
@@ -136,11 +137,11 @@ func (m *model) childCells(r *apitype.ChildRow) line {
 	case c.NotReady != "":
 		remark = "not ready: " + c.NotReady
 	}
-	remark = textutil.JoinClauses(show.DescribeExtra(*c), remark)
+	remark = textutil.JoinClauses(show.DescribeExtra(*c), remark, show.DescribeWakes(*c))
 	if c.Turn == string(tree.TurnTries) {
 		remark = textutil.JoinClauses(remark, "being updated")
 	}
-	figures = slices.Concat(line{revisionCell(c)}, figures, line{{text: m.formatAge(c.Since)}})
+	figures = slices.Concat(line{revisionCell(c)}, figures, line{{text: m.formatAge(since)}})
 	return rowCells(r.Severity, c.Path, state, figures, remark)
 }
 

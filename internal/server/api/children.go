@@ -34,7 +34,19 @@ func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[ap
 	}
 	l := childList{q: in.ChildQuery, words: strings.Fields(strings.ToLower(in.Filter)), usage: pageSource{s}.Usage(ctx, true)}
 	l.worst = worstSeverityByPath(s.cachedOverview(in.tree, s.Usage(ctx, false, otherNodeTimeout)).Problems)
-	return answerFromState(s, in.Asked, l.buildPage)
+	a, err := answerFromState(s, in.Asked, l.buildPage)
+	if err != nil {
+		return nil, err
+	}
+	var listed []*apitype.ChildStatus
+	for i := range a.Body.Rows {
+		listed = append(listed, &a.Body.Rows[i].Child)
+	}
+	if a.Body.Of != nil {
+		listed = append(listed, &a.Body.Of.Child)
+	}
+	s.addSleep(ctx, listed...)
+	return a, nil
 }
 
 // worstSeverityByPath returns the worst severity for each path that has a problem, and for the
@@ -142,9 +154,15 @@ func (l *childList) matchesQuery(t *core.Tree, c core.Inspected) bool {
 	if st.Phase != tree.PhaseRunning {
 		st, _ = t.Child(c.Path())
 	}
+	state := string(st.Phase)
+	if sleep := l.usage[st.Node].Sleep; len(sleep) > 0 && st.Phase == tree.PhaseRunning {
+		if full, _ := t.Child(c.Path()); usage.FindSleep(sleep, c.Path(), uint64(full.Epoch)).IsAsleep() {
+			state = apitype.StatusAsleep
+		}
+	}
 	path, node := strings.ToLower(c.Path()), strings.ToLower(l.names.nameOf(st.Node))
 	return !slices.ContainsFunc(l.words, func(word string) bool {
-		return !strings.Contains(path, word) && !strings.Contains(node, word) && !strings.Contains(string(st.Phase), word)
+		return !strings.Contains(path, word) && !strings.Contains(node, word) && !strings.Contains(state, word)
 	})
 }
 

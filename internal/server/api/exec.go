@@ -89,7 +89,7 @@ func (s *Server) chooseExecWorker(p *stateReader, rights access.Rights, path str
 	bestRank := -1
 	for _, w := range workers {
 		n, err := p.v.Node(w.Node)
-		hasProcess := w.PID != 0 && (w.Phase == tree.PhaseRunning || w.Phase == tree.PhaseStarting)
+		hasProcess := w.PID != 0 && (w.Phase == tree.PhaseRunning || w.Phase == tree.PhaseStarting) || p.maySleep(w) // exec wakes it
 		if rank := rankForExec(w, p.reports.IsSuspect(n)); err == nil && n.State == fsm.NodeAlive && hasProcess && rank > bestRank {
 			best, node, bestRank = w, n, rank
 		}

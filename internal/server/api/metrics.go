@@ -255,7 +255,9 @@ func (s *Server) writeOwnMetrics(w *metrics.Writer) {
 	s.writeTrafficMetrics(w)
 	w.Put(metrics.Notifications, float64(s.notifier.Sent.Load()), "sent")
 	w.Put(metrics.Notifications, float64(s.notifier.Failed.Load()), "failed")
-	writeChildMetrics(w, filterChildren(s.ownUsage(true).Children, func(c *usage.ChildUsage) bool { return c.Waiting == "" }))
+	own := s.ownUsage(true)
+	writeChildMetrics(w, filterChildren(own.Children, func(c *usage.ChildUsage) bool { return c.Waiting == "" }))
+	writeSleepMetrics(w, own.Sleep)
 }
 
 // childSeries lists the metrics of a child. value returns false if the child has no such value.
@@ -273,19 +275,19 @@ var childSeries = []struct {
 }
 
 // sortBySiblings returns the children with the fewest siblings first, so that a large pool cannot take the series of all others.
-func sortBySiblings(children []usage.ChildUsage) []usage.ChildUsage {
+func sortBySiblings[T usage.ChildUsage | usage.Sleep](children []T, pathOf func(*T) string) []T {
 	counts := make(map[string]int)
 	for i := range children {
-		counts[path.Dir(children[i].Path)]++
+		counts[path.Dir(pathOf(&children[i]))]++
 	}
-	return slices.SortedStableFunc(slices.Values(children), func(a, b usage.ChildUsage) int {
-		return cmp.Compare(counts[path.Dir(a.Path)], counts[path.Dir(b.Path)])
+	return slices.SortedStableFunc(slices.Values(children), func(a, b T) int {
+		return cmp.Compare(counts[path.Dir(pathOf(&a))], counts[path.Dir(pathOf(&b))])
 	})
 }
 
 func writeChildMetrics(w *metrics.Writer, all []usage.ChildUsage) {
 	if len(all) > maxChildSeries {
-		all = sortBySiblings(all)
+		all = sortBySiblings(all, func(c *usage.ChildUsage) string { return c.Path })
 	}
 	for _, series := range childSeries {
 		sums := make(map[string]float64)
@@ -315,6 +317,7 @@ func writeChildMetrics(w *metrics.Writer, all []usage.ChildUsage) {
 // monitoring is the part of Server for usage, metrics and notifications.
 type monitoring struct {
 	usages       usageCache
+	sleepers     sleepCache
 	usageHistory usagehistory.Recorder
 	requestTimes [write + 1]metrics.Histogram // by kind
 	notifier     notify.Notifier

@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -29,6 +30,7 @@ type Relay interface {
 	Addresses() []link.Address
 	Labels(own map[string]string) map[string]string
 	Ask(context.Context, relay.Request) (map[string]relay.Usage, error)
+	ListSleep() []usage.Sleep
 }
 
 // Target is an entry for the service discovery of Prometheus (http_sd_configs).

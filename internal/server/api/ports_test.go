@@ -15,11 +15,14 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/spec"
 )
 
 // fakeRelay listens for shop/web:http alone.
 type fakeRelay struct{ net.Listener }
+
+func (fakeRelay) ListSleep() []usage.Sleep { return nil }
 
 func (r fakeRelay) Addresses() []link.Address {
 	at := r.Addr().(*net.TCPAddr).Port

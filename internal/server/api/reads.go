@@ -66,7 +66,11 @@ func answerFromState[T any](s *Server, in Asked, build func(*stateReader) (T, er
 }
 
 func (s *Server) getStatus(ctx context.Context, in *Asked) (*answer[apitype.Status], error) {
-	return answerLargeRead(ctx, s, *in, func(p *stateReader) (apitype.Status, error) { return p.clusterStatus(), nil })
+	a, err := answerLargeRead(ctx, s, *in, func(p *stateReader) (apitype.Status, error) { return p.clusterStatus(), nil })
+	if err == nil {
+		s.addSleepToTrees(ctx, a.Body.Trees...)
+	}
+	return a, err
 }
 
 func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]apitype.NodeStatus], error) {
@@ -74,23 +78,31 @@ func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]apitype.Nod
 }
 
 func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]apitype.TreeStatus], error) {
-	return answerLargeRead(ctx, s, *in, func(p *stateReader) ([]apitype.TreeStatus, error) {
+	a, err := answerLargeRead(ctx, s, *in, func(p *stateReader) ([]apitype.TreeStatus, error) {
 		trees := p.treeStatuses()
 		for i := range trees {
 			trees[i].HasEncrypted = p.hasEncryptedValues(trees[i].Name)
 		}
 		return trees, nil
 	})
+	if err == nil {
+		s.addSleepToTrees(ctx, a.Body...)
+	}
+	return a, err
 }
 
 func (s *Server) getTree(ctx context.Context, in *treeNameInput) (*answer[apitype.TreeStatus], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.TreeStatus, error) {
+	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.TreeStatus, error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
 			return apitype.TreeStatus{}, notFound("there is no tree %q", in.Name)
 		}
 		return p.treeStatus(t, true), nil
 	})
+	if err == nil {
+		s.addSleepToTrees(ctx, a.Body)
+	}
+	return a, err
 }
 
 type rawAnswer struct {
@@ -234,6 +246,7 @@ func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[apitype.Why
 		return w, err
 	})
 	if err == nil {
+		s.addSleep(ctx, &a.Body.Child)
 		s.markNotReady(ctx, a.Body.Ports)
 	}
 	return a, err
@@ -318,8 +331,9 @@ type LastKnown struct {
 // leaderlessState is a LastKnown together with the processes that the answering node runs.
 type leaderlessState struct {
 	LastKnown
-	self string
-	pids map[string]int // by path
+	self   string
+	pids   map[string]int  // by path
+	asleep map[string]bool // by path
 }
 
 // stateWithoutLeader returns the state that a stale read shows while no leader is known. In all other
@@ -328,7 +342,7 @@ func (s *Server) stateWithoutLeader(in Asked) *leaderlessState {
 	if leader, _ := s.cluster.Leader(); !in.Stale || leader != "" {
 		return nil
 	}
-	k := &leaderlessState{LastKnown: s.node.LastKnown(), self: s.cfg.Self.ID, pids: make(map[string]int)}
+	k := &leaderlessState{LastKnown: s.node.LastKnown(), self: s.cfg.Self.ID, pids: make(map[string]int), asleep: s.listOwnSleepers()}
 	for _, p := range s.node.Live() {
 		k.pids[p.Name] = p.PID
 	}
@@ -348,7 +362,7 @@ func (s *Server) machineFor(leaderless *leaderlessState) *fsm.Machine {
 // run. Without a leader, the node restarts some children by itself and stops others, so the last known
 // state may be wrong.
 func (k *leaderlessState) correctLocalChild(st *apitype.ChildStatus, c tree.Status) {
-	if k == nil || c.Node != k.self || c.PID == 0 {
+	if k == nil || c.Node != k.self || c.PID == 0 || k.asleep[c.Path] {
 		return
 	}
 	st.PID = k.pids[c.Path]

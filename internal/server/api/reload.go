@@ -44,7 +44,7 @@ func (p *stateReader) listReloadable(under string) (list []apitype.Reloadable, e
 	shape.EachProgram(func(path string, program *tree.Program) {
 		if program.Reload != nil && paths.IsWithin(path, under) {
 			_, st, _ := p.findChild(path)
-			list = append(list, apitype.Reloadable{Path: path, Runs: st.PID != 0 && st.Phase != tree.PhaseStopping})
+			list = append(list, apitype.Reloadable{Path: path, Runs: st.PID != 0 && st.Phase != tree.PhaseStopping || p.maySleep(st)})
 		}
 	})
 	if list == nil {
@@ -73,6 +73,9 @@ func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[api
 		if err != nil {
 			return nil, err
 		}
+	}
+	if s.listOwnSleepers()[path] {
+		return &answer[apitype.Done]{s.replicaIndex(), apitype.Done{Index: s.replicaIndex(), Message: path + " is asleep, and reads its configuration when it wakes"}}, nil
 	}
 	s.log.Info("reloading", "path", path, "by", requestInfoOf(ctx).rights.Name)
 	did, err := s.node.Reload(ctx, path)

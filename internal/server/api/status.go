@@ -363,6 +363,7 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		Revision: c.Revision, KeptRevision: c.KeptRevision, NotReady: c.NotReady, Extra: c.Extra, StandIn: c.StandIn, Named: c.Named, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
 		WaitsForMemory: c.WaitsForMemory,
 	}
+	st.Idle = p.idleOf(c.Path)
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wallTime(c.Since)
 	}

@@ -27,6 +27,8 @@ type usageInput struct {
 	Path string `query:"path" maxLength:"8192" doc:"Only the children at or below this path, and their nodes" example:"shop/web"`
 	Node string `query:"node" maxLength:"256" doc:"Only this node, by name or id"`
 	All  bool   `query:"all" doc:"List all children. Without all, path or node, only children at 80 % of a limit, or with a limit that is not enforced, are listed"`
+	// OnlySleep is for other nodes. It measures nothing.
+	OnlySleep bool `query:"only_sleep" hidden:"true"`
 }
 
 func (s *Server) addUsageRoutes() {
@@ -36,6 +38,9 @@ func (s *Server) addUsageRoutes() {
 }
 
 func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]apitype.NodeUsage], error) {
+	if requestInfoOf(ctx).here && in.OnlySleep {
+		return &answer[[]apitype.NodeUsage]{s.replicaIndex(), []apitype.NodeUsage{{Sleep: s.ownSleep()}}}, nil
+	}
 	if requestInfoOf(ctx).here {
 		own := s.ownUsage(in.All)
 		own.Stores = s.ownStoreProblems()
@@ -50,6 +55,7 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]apityp
 		list[i].Stores, list[i].Disks, list[i].Network, list[i].Notices = nil, diskreport.NodeDisks{}, netmap.Faults{}, nil
 		list[i].Traffic = nil
 		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
+		list[i].Sleep = slices.DeleteFunc(slices.Clone(list[i].Sleep), func(run usage.Sleep) bool { return !in.mayShow(run.Path) || !in.includesPath(run.Path) })
 	}
 	return &answer[[]apitype.NodeUsage]{nodes.Index, list}, nil
 }
@@ -106,7 +112,9 @@ func (s *Server) ownUsage(all bool) apitype.NodeUsage {
 	u := apitype.NodeUsage{Sample: *s.node.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
 	u.Disks, u.Network = s.node.Disks(), s.node.Network()
 	u.Notices = slices.Concat(s.node.Notices(), u.Notices, s.heartbeatNotices(), s.receiverNotices(), childreport.MemoryNotices(u.Sample))
-	if !all {
+	if all {
+		u.Sleep = s.ownSleep()
+	} else {
 		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)
 	}
 	return u
@@ -238,6 +246,7 @@ func (s *Server) fetchUsage(n *fsm.Node, all bool) apitype.NodeUsage {
 	u := got[0]
 	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { // a node may report only on its own children
 		u.Children = filterChildren(u.Children, func(c *usage.ChildUsage) bool { return v.Where()[c.Path] == n.ID })
+		u.Sleep = slices.DeleteFunc(u.Sleep, func(run usage.Sleep) bool { return v.Where()[run.Path] != n.ID })
 	})
 	return u
 }

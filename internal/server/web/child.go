@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/status/eventcode"
 	"github.com/selfware/selfware/internal/status/usage"
@@ -22,6 +23,9 @@ func (p *page) describeWorker(h *head, t *core.Tree, c core.Outline) {
 	does := map[tree.Phase]string{
 		tree.PhaseRunning: "runs", tree.PhaseStarting: "starts", tree.PhaseStopping: "stops", tree.PhaseBackoff: "waits to restart",
 		tree.PhasePending: "waits to start", tree.PhaseAway: "waits for its node", tree.PhaseFailed: "has failed", tree.PhaseFinished: "has finished",
+	}
+	if p.sleepOf(c.Status).IsAsleep() {
+		does[tree.PhaseRunning] = "is asleep"
 	}
 	if p.isUnreachable(c.Node) {
 		does[tree.PhaseRunning] = "was last seen"
@@ -36,6 +40,9 @@ func (p *page) describeWorker(h *head, t *core.Tree, c core.Outline) {
 	}
 	h.Links = append(h.Links, link{Text: "Log", URL: "#log"}, link{Text: "Timeline", URL: withQuery(timePath, "path", c.Path)})
 	h.Lines = append(h.Lines, fmt.Sprintf("In this state for %s. Restarts so far: %s, moves: %s.", p.formatAge(c.Since), formatNumber(c.Restarts), formatNumber(c.Moves)))
+	if sleep := p.sleepOf(c.Status); sleep != nil {
+		h.Lines = append(h.Lines, "It has a process only while it has clients. Wakes in this run: "+formatNumber(sleep.Wakes)+".")
+	}
 	u := p.usageOf(c.Status)
 	switch {
 	case u != nil && u.Waiting != "":
@@ -94,13 +101,27 @@ func (p *page) workerFacts(t *core.Tree, c core.Outline) (facts []fact) {
 			facts = append(facts, fact{strings.TrimSpace("Files " + files.Arch), truncateUTF8(files.Digest, len("sha256:")+12), true})
 		}
 	}
-	if c.PID != 0 {
-		facts = append(facts, fact{Label: "Process id", Value: fmt.Sprint(c.PID)})
+	if pid := p.pidOf(c.Status, program); pid != 0 {
+		facts = append(facts, fact{Label: "Process id", Value: fmt.Sprint(pid)})
+	}
+	if program.Idle > 0 {
+		facts = append(facts, fact{Label: "Falls asleep", Value: "after " + textutil.Duration(program.Idle) + " without a client"})
 	}
 	if c.Exclusive {
 		facts = append(facts, fact{Label: "Exclusive", Value: "at most one process in the cluster"})
 	}
 	return withoutEmptyFacts(facts)
+}
+
+// pidOf returns the pid of a worker, or 0. The pid in the state is out of date once the worker has slept.
+func (p *page) pidOf(st tree.Status, program *tree.Program) int {
+	if sleep := p.sleepOf(st); sleep != nil {
+		return sleep.PID
+	}
+	if program.Idle > 0 && p.usageOf(st) == nil {
+		return 0
+	}
+	return st.PID
 }
 
 func formatMemoryUsage(u *usage.ChildUsage) string {

@@ -220,10 +220,18 @@ func (p *page) formatAge(since time.Duration) string { return view.Span(p.moment
 func (p *page) usageOf(st tree.Status) *usage.ChildUsage {
 	all := p.usage[st.Node].Children
 	i, found := slices.BinarySearchFunc(all, st.Path, func(c usage.ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
-	if !found || st.Phase != tree.PhaseRunning && st.Phase != tree.PhaseStarting {
+	if !found || st.Phase != tree.PhaseRunning && st.Phase != tree.PhaseStarting || p.sleepOf(st).IsAsleep() {
 		return nil
 	}
 	return &all[i]
+}
+
+// sleepOf returns what the node of a running worker says about its sleep. It returns nil if the worker has not slept.
+func (p *page) sleepOf(st tree.Status) *usage.Sleep {
+	if st.Phase != tree.PhaseRunning {
+		return nil
+	}
+	return usage.FindSleep(p.usage[st.Node].Sleep, st.Path, uint64(st.Epoch))
 }
 
 // urlWithParam returns the URL of this page with one query parameter changed.

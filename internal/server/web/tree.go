@@ -152,6 +152,8 @@ func (p *page) describeState(st tree.Status) string {
 		return "not ready"
 	case st.Turn == tree.TurnTries:
 		return "updating"
+	case p.sleepOf(st).IsAsleep():
+		return "asleep"
 	}
 	return string(st.Phase)
 }

@@ -7,6 +7,8 @@ type Sample struct {
 	At       time.Time    `json:"at,omitzero" doc:"When it was read, by the clock of the node"`
 	Machine  MachineUsage `json:"machine,omitzero"`
 	Children []ChildUsage `json:"children,omitempty" doc:"By path"`
+	// Sleep is not measured, so a Meter leaves it empty.
+	Sleep []Sleep `json:"sleep,omitempty" doc:"The workers with idle that have been asleep in their current run, by path"`
 }
 
 // MachineUsage is what all programs of a machine use.
