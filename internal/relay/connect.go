@@ -299,7 +299,8 @@ func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
 	a := r.findAddress(addressID)
-	lacksSite := a != nil && a.HasURL && a.Publish == 0 && !r.servesURLsOf(a.idInRoutes())
+	isSite := a != nil && a.HasURL && a.Publish == 0 && a.instance == nil // no load balancer checks a single name
+	lacksSite := isSite && !r.servesURLsOf(a.id)
 	if a == nil || r.retired || a.UnhealthyWhenDrained && r.isDrained() || lacksSite {
 		r.mu.Unlock()
 		return false
@@ -308,8 +309,8 @@ func (r *relay) hasReadyProgram(addressID string) bool {
 	defer cancel()
 	q := a.newQuestion(a.Protocol.Networks()[0])
 	q.Check, q.Published = true, a.Publish != 0
-	if a.HasURL && a.Publish == 0 {
-		q.Use, q.Route = proxy.OneRequest, r.findSiteRoute(func(to site.Route) bool { return to.Address == a.idInRoutes() })
+	if isSite {
+		q.Use, q.Route = proxy.OneRequest, r.findSiteRoute(func(to site.Route) bool { return to.Address == a.id })
 	}
 	changed := a.changed.nextFiring()
 	_, complete := r.backendsOf(a, q)

@@ -59,14 +59,6 @@ func (r *relay) findSiteRoute(matches func(site.Route) bool) *site.Route {
 	return nil
 }
 
-// idInRoutes returns the site.Route.Address of the routes that lead to a.
-func (a *address) idInRoutes() string {
-	if a.instance != nil {
-		return a.poolID()
-	}
-	return a.id
-}
-
 // siteFrontends lists the sockets for requests. They listen on all addresses, because Node.Bind is usually private, unless
 // Node.Bind is on loopback. In that case the nodes of the machine share 127.0.0.1 if a host needs it. The caller holds mu.
 func (r *relay) siteFrontends() (all []*frontend) {

@@ -6,10 +6,12 @@ import (
 	"net/http"
 	"path"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/tree"
@@ -23,13 +25,17 @@ type addedInstances struct {
 	paths []string
 	// port is the name of the first TCP port on which the template must listen. It is empty if there is none.
 	port string
+	// hasHTTPS is true if the pool has a URL that needs certificates.
+	hasHTTPS bool
+	// began is when the command was accepted.
+	began time.Time
 	// accepting has the run of each instance that was last seen to accept connections.
 	accepting map[string]uint64
 }
 
 // newAddedInstances takes the paths of instances of one pool.
 func newAddedInstances(ctx context.Context, cl *client.Client, paths []string) *addedInstances {
-	a := &addedInstances{cl: cl, paths: paths, accepting: make(map[string]uint64)}
+	a := &addedInstances{cl: cl, paths: paths, began: time.Now(), accepting: make(map[string]uint64)}
 	if len(paths) == 0 {
 		return a
 	}
@@ -42,6 +48,7 @@ func newAddedInstances(ctx context.Context, cl *client.Client, paths []string) *
 			a.port = p.Ports[i].Name
 		}
 	})
+	a.hasHTTPS = slices.ContainsFunc(file.Routes(), func(r site.Route) bool { return r.Secure && r.Child() == path.Dir(paths[0]) })
 	return a
 }
 

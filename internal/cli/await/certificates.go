@@ -7,15 +7,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/urfave/cli/v2"
+
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
-	"github.com/selfware/selfware/internal/cli/treefile"
-	"github.com/selfware/selfware/tree"
 )
 
 // This file is the last part of instances add --wait: visitors can use a name only once its host has a certificate.
@@ -45,30 +44,13 @@ func listMissingCertificates(urls []apitype.URL, pool string, paths []string, no
 	return missing
 }
 
-// mayNeedCertificates reports whether the command adds instances to a pool with an HTTPS URL. If the tree file cannot be
-// read, the URLs must decide.
-func (a *awaitedChildren) mayNeedCertificates() bool {
-	if a.verb != "add" {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(a.c.Context, connect.PreviewTimeout)
-	defer cancel()
-	pool := path.Dir(a.paths[0])
-	file, err := treefile.FetchRunning(ctx, a.cl, tree.TreeName(pool))
-	return err != nil && !isRefusedRead(err) || slices.ContainsFunc(file.Routes(), func(r site.Route) bool { return r.Secure && r.Child() == pool })
-}
-
 // awaitCertificates waits until added instances have their certificates. It fails as soon as an order has failed, and at the
 // deadline. Without --timeout, each new certificate moves the deadline.
-func (a *awaitedChildren) awaitCertificates(began time.Time) error {
+func (a *addedInstances) awaitCertificates(c *cli.Context) error {
 	const answerTime = 10 * time.Second
-	if !a.mayNeedCertificates() {
-		return nil
-	}
-	c := a.c
 	waiting := progress.Begin(c.Context, "the certificates")
 	defer waiting.End()
-	deadline, fewest := began.Add(c.Duration("timeout")), -1
+	deadline, fewest := a.began.Add(c.Duration("timeout")), -1
 	for {
 		ctx, cancel := context.WithTimeout(c.Context, answerTime)
 		all, err := a.cl.URLs(ctx)

@@ -140,10 +140,6 @@ func (a *awaitedChildren) waitUntilDone() error {
 		case len(p.failed) > 0:
 			return a.reportFailure(p.failed)
 		case err == nil && len(p.busy) == 0 && isStable:
-			waiting.End()
-			if err := a.awaitCertificates(began); err != nil {
-				return err
-			}
 			return a.confirmAndPrint(p)
 		case len(p.busy) == 0:
 			waiting.For(fmt.Sprintf("%s to stay up for %v", console.ShortList(a.paths), a.stableFor))
@@ -260,6 +256,11 @@ func (a *awaitedChildren) confirmAndPrint(p childrenProgress) error {
 			return a.verb == "scale" && slices.ContainsFunc(p.all, func(ch apitype.ChildStatus) bool { return ch.Path == path && !ch.Supervisor })
 		}
 		if err := a.exits.ConfirmExits(a.c.Context, a.name()); err != nil {
+			return err
+		}
+	}
+	if a.added != nil && a.added.hasHTTPS {
+		if err := a.added.awaitCertificates(a.c); err != nil {
 			return err
 		}
 	}

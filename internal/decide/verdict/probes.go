@@ -226,7 +226,8 @@ func (u *Update) countOldBackends(t *trial) (old int, hasPassed bool) {
 	if !t.isBehind {
 		return 0, false
 	}
-	return len(u.peers[peersKey{t.Child, tree.TurnWaits}]), len(u.peers[peersKey{t.Child, ""}]) > 0
+	isOther := func(w Worker) bool { return w.Run != t.Run }
+	return len(u.peers[peersKey{t.Child, tree.TurnWaits}]), slices.ContainsFunc(u.peers[peersKey{t.Child, ""}], isOther)
 }
 
 // withoutTolerated returns the counts without the errors that max_errors allows.

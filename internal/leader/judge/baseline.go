@@ -3,6 +3,7 @@ package judge
 import (
 	"context"
 	"maps"
+	"net/http"
 	"path"
 	"slices"
 	"sync"
@@ -21,6 +22,8 @@ const (
 	maxProbedURLs = 32
 	// maxProbedNames limits the instances of named pools that get such a request. Each pool has at least one.
 	maxProbedNames = 64
+	// maxProbedSleepers replaces it for a pool with idle, because the request wakes an instance.
+	maxProbedSleepers = 2
 )
 
 // MeasureBaselines measures the sites of trees that are about to be updated to these specs, which are by name. The result is
@@ -71,7 +74,11 @@ func (j *Judge) measureBaseline(ctx context.Context, state *treeState) *site.Bas
 	b.Pages = verdict.SummarizePages(state.Workers, state.allRoutes, reports)
 	probing.Wait()
 	for i, reply := range replies {
-		if u := probed[i]; reply.Status != 0 && reply.IsEvidence() {
+		u := probed[i]
+		if u.canSleep && reply.Status == 0 && !reply.HasFailed() { // it is still waking, which must not switch the check off
+			reply.Status = http.StatusNotFound
+		}
+		if reply.Status != 0 && reply.IsEvidence() {
 			b.URLs = append(b.URLs, site.AnsweringURL{Key: u.Key, Address: u.Address, Status: reply.Status})
 		}
 	}
@@ -83,6 +90,7 @@ func (j *Judge) measureBaseline(ctx context.Context, state *treeState) *site.Bas
 type probedURL struct {
 	site.AnsweringURL
 	instance string
+	canSleep bool
 }
 
 // listProbedURLs returns the first URL of each port that serves. The instances of a named pool have different data, so their
@@ -94,13 +102,16 @@ func (s *treeState) listProbedURLs() (all []probedURL) {
 			continue
 		}
 		if !r.Named {
-			all = append(all, probedURL{Key: r.Key(), Address: r.Address})
+			all = append(all, probedURL{Key: r.Key(), Address: r.Address, canSleep: s.canSleep[r.Child()]})
 			continue
 		}
 		left := max(1, maxProbedNames-names)
+		if s.canSleep[r.Child()] {
+			left = min(left, maxProbedSleepers)
+		}
 		for _, w := range s.Workers {
 			if w.Child == r.Child() && left > 0 {
-				all = append(all, probedURL{Key: r.Key(), Address: r.AddressFor(path.Base(w.Path)), instance: w.Path})
+				all = append(all, probedURL{Key: r.Key(), Address: r.AddressFor(path.Base(w.Path)), instance: w.Path, canSleep: s.canSleep[w.Child]})
 				left, names = left-1, names+1
 			}
 		}

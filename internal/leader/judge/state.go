@@ -25,6 +25,8 @@ type treeState struct {
 	allRoutes []site.Route
 	// down has the children with ports of which no worker serves. The value is verdict.State.StaysDown.
 	down map[string]bool
+	// canSleep has the children with idle.
+	canSleep map[string]bool
 }
 
 // treeVersion changes when the evidence so far no longer describes the programs that are being tried.
@@ -36,6 +38,7 @@ type treeVersion struct {
 // readTree returns the state of a tree at the cluster time now.
 func readTree(t *core.Tree, now time.Duration) *treeState {
 	state := &treeState{name: t.Name(), version: treeVersion{revision: t.Version()}, stored: t.Baseline(), down: make(map[string]bool)}
+	state.canSleep = make(map[string]bool)
 	state.allRoutes = slices.DeleteFunc(slices.Clone(t.Routes()), func(r site.Route) bool { return r.RedirectTo != "" })
 	state.Routes = slices.CompactFunc(slices.Clone(state.allRoutes), func(a, b site.Route) bool { return a.Address == b.Address })
 	state.isRollback = state.stored == nil && t.Origin() != nil && t.Origin().Rollback
@@ -49,6 +52,9 @@ func readTree(t *core.Tree, now time.Duration) *treeState {
 		}
 		state.version.secrets = max(state.version.secrets, t.Program(st.Path).SecretVersion)
 		w := verdict.Worker{Path: st.Path, Epoch: uint64(st.Epoch), Child: cmp.Or(t.Kin(st.Path), st.Path), Turn: st.Turn}
+		if t.Program(st.Path).Idle > 0 {
+			state.canSleep[w.Child] = true
+		}
 		if st.Phase == tree.PhaseRunning && st.NotReady == "" && !st.Supervisor {
 			state.Workers = append(state.Workers, w)
 		} else if !t.MustFinish(st.Path) { // no site needs a migration to serve

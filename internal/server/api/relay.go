@@ -83,7 +83,7 @@ func (s *Server) getPortHealth(ctx context.Context, in *portHealthInput) (*bareS
 	}
 	a, err := s.findAddress(use, func(a *link.Address) bool { return a.Publish != 0 || a.HasURL })
 	label := tree.UnpublishedLabel
-	if err != nil || a.Publish == 0 && !a.HasURL {
+	if err != nil || a.Publish == 0 && !a.HasURL || a.Pool != "" {
 		r := &http.Request{Method: http.MethodGet}
 		rights, p := s.authorizeRequest(r.WithContext(ctx), routeRule{kind: local, role: access.View})
 		label = tree.TakenLabel

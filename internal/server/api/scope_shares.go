@@ -73,9 +73,6 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 	if err := s.checkShares(name, change); err != nil {
 		return fsm.Result{}, err
 	}
-	if err := s.checkShareOfHosts(name, change); err != nil {
-		return fsm.Result{}, err
-	}
 	if err := s.checkChangeRights(requestInfoOf(ctx).rights, change); err != nil {
 		return fsm.Result{}, err
 	}
@@ -218,7 +215,7 @@ func (s *Server) checkShares(name string, change fields.Change) error {
 	if reason := has.CheckShares(change); reason != "" {
 		return forbidden("%s %s. Your rights are for one tree: use less, or ask somebody who may use all trees", name, reason)
 	}
-	return nil
+	return s.checkShareOfHosts(name, change)
 }
 
 // holdingsOf returns what a tree has in the cluster. The result stays valid after the View.

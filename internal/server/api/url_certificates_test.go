@@ -50,3 +50,26 @@ func TestTokenCannotChangeCertificateOfSharedHost(t *testing.T) {
 		expect(200, "PUT", "/v1/trees/shop", shop(", certificate: shop/tls, http2: true"))
 	}
 }
+
+func TestNamesWithACertificateEachHaveAShare(t *testing.T) {
+	const file = "{name: shop, update: none, children: [{id: t, pool: {named: true, max: 200, template: {run: ./a, user: shop, " +
+		"ports: {p: {at: 8080, url: '%s://$(SELFWARE_INSTANCE).example.com'}}}}}]}"
+	w := closedWorld(t, 1, func(*setup) {})
+	ask := w.grantShop(access.Admin)
+	expect := func(want int, method, path, body, text string) {
+		t.Helper()
+		if code, answer := ask(method, path, body); code != want || !strings.Contains(answer, text) {
+			t.Errorf("%s %s %s: %d %s", method, path, body, code, answer)
+		}
+	}
+	expect(403, "PUT", "/v1/trees/shop", fmt.Sprintf(file, "https"), "may not add a URL with the host *.example.com")
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, fmt.Sprintf(file, "http"))})
+	var names []string
+	for i := range 99 {
+		names = append(names, fmt.Sprint("n", i))
+	}
+	w.must(fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: "shop/t", Add: names}})
+	expect(200, "PUT", "/v1/trees/shop", fmt.Sprintf(file, "https"), "about 7 sign-ups a day")
+	expect(200, "POST", "/v1/instances", `{"path": "shop/t", "add": ["n1"]}`, "")
+	expect(403, "POST", "/v1/instances", `{"path": "shop/t", "add": ["more"]}`, "more than 100 host names")
+}

@@ -48,6 +48,7 @@ func runWitness() {
 		io.Copy(io.Discard, r.Body)
 		<-time.After(150 * time.Millisecond) // longer than the drain of a port without a URL
 	})
+	http.HandleFunc("/name", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, os.Getenv("SELFWARE_INSTANCE")) })
 	http.HandleFunc("/page", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, witnessPage) })
 	http.HandleFunc("/socket", serveWebSocket)
 	http.HandleFunc("/echo", serveEcho)

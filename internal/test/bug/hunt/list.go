@@ -247,6 +247,7 @@ var bugs = []bug{
 	{name: "repeat-abandons-first", promise: "P31", what: "a repeated GET gives up its first attempt", pkg: "internal/relay", test: "TestRepeatedRequestTakesFirstAnswer", says: "P31: "},
 	{name: "outage-blames-instance", promise: "P31", what: "the results of an outage count against an instance", pkg: "internal/relay", test: "TestOutageCountsAgainstNoInstance", says: "P31: "},
 	{name: "wildcard-has-no-owner", promise: "P31", what: "a token takes a host that the wildcard of another tree covers", pkg: "internal/server/api", test: "TestTokensTakeNoRequestsFromOtherTrees", says: "P31: "},
+	{name: "name-takes-host", promise: "P46", what: "a name is added although a tree file has its host", pkg: "fsm", test: "TestNamesAndFilesNeverShareAHost", says: "P46: "},
 	{name: "attempt-stored-late", promise: "P32", what: "the delay until the next order is stored only when an order has failed", pkg: "internal/leader/issuer", test: "TestYearWithElectionsAndOutages", says: "P32: "},
 	{name: "newest-client-gives-way", promise: "P33", what: "a full node refuses every new client", pkg: "internal/relay/share", test: "TestSmallSiteSurvivesAnyFlood", says: "P33: "},
 	{name: "path-cannot-climb", promise: "P34", what: "a path with .. reaches a restricted path through a public one", pkg: "internal/relay/proxy", test: "FuzzPassedRequestIsPublic", says: "P34: "},
