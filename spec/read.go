@@ -18,6 +18,7 @@ type reader struct {
 	depth         int           // depth of the list of children being read; 1 for the children of the root
 	stopped       bool          // a limit was reached, so nothing more is read
 	usage         *clusterUsage // nil if the limits of a cluster are not checked
+	isStored      bool          // see ParseStored
 	// readByTable has the maps that a table has read.
 	readByTable map[*node]bool
 	// key, owner and path describe the current position, for error messages. Examples are
@@ -193,7 +194,7 @@ func (t *table[T]) readPair(r *reader, p pair, seen map[string]*node, into *T) {
 		r.key = name
 		before := len(r.errs)
 		e.read(r, p.value, into)
-		if len(r.errs) == before && !r.stopped {
+		if len(r.errs) == before && !r.stopped && !r.isStored {
 			r.checkVariables(p.value, variableRules[e.field])
 		}
 		r.key = outer

@@ -127,6 +127,16 @@ func TestStoredPathStaysLiteral(t *testing.T) {
 	}
 }
 
+func TestStoredTreeOpensWithARefusedVariable(t *testing.T) {
+	file := []byte(`{name: t, children: [{id: a, run: a, needs: {zone: "$(ZONE)"}}]}`)
+	if _, err := Parse("", file); err == nil {
+		t.Error("a new file may have the variable")
+	}
+	if s, err := ParseStored("", file); err != nil || !strings.Contains(string(Format(s)), "$(ZONE)") {
+		t.Errorf("got %v and\n%s", err, Format(s))
+	}
+}
+
 func TestOtherKeysRefuseVariables(t *testing.T) {
 	for _, keys := range []string{
 		`run: a, user: "@"`, `run: a, group: "@"`, `run: a, needs: {customer: "@"}`, `run: a, needs: {"@": a}`, `run: a, files: "./@"`,
@@ -153,7 +163,7 @@ func TestNoKeyTakesAVariableLiterally(t *testing.T) {
 			if d.Cmd != "parse" || fault != nil || strings.Contains(d.Input, "expand") || strings.Contains(d.Input, "$$(") {
 				return d.Expected
 			}
-			if _, _, err := parseTree("t.yaml", root, nil); err != nil {
+			if _, _, err := parseTree("t.yaml", root, new(reader)); err != nil {
 				return d.Expected
 			}
 			root.eachScalar("", func(key string, n *node) {
@@ -162,7 +172,7 @@ func TestNoKeyTakesAVariableLiterally(t *testing.T) {
 					return
 				}
 				tried[key+": "+was.text], n.typ, n.text = true, textValue, was.text+instanceVariable
-				if s, _, err := parseTree("t.yaml", root, nil); err == nil && strings.Contains(describeAsStarted(s), instanceVariable) {
+				if s, _, err := parseTree("t.yaml", root, new(reader)); err == nil && strings.Contains(describeAsStarted(s), instanceVariable) {
 					t.Errorf("%s: %s takes %q literally", d.Pos, key, n.text)
 				}
 				*n = was

@@ -11,7 +11,7 @@ import (
 // redactTreeFile returns a tree file in which all text that package fields does not allow is replaced by
 // its length. It also allows the names in the file for the rest of the bundle.
 func (f *filter) redactTreeFile(name, text string) (clean []byte, ok bool) {
-	s, err := spec.Parse(name, []byte(text))
+	s, err := spec.ParseStored(name, []byte(text))
 	if err != nil { // the error would quote the file, so it is dropped
 		return nil, false
 	}

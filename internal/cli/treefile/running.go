@@ -18,7 +18,7 @@ func FetchRunning(ctx context.Context, cl *client.Client, name string) (tree.Spe
 	case err != nil:
 		return tree.Spec{}, err
 	}
-	return spec.Parse("the running tree "+name, []byte(text))
+	return spec.ParseStored("the running tree "+name, []byte(text))
 }
 
 // FetchIsProject reports whether a running tree was deployed from a Compose file.
@@ -33,5 +33,5 @@ func Fetch(ctx context.Context, cl *client.Client, name string) (tree.Spec, erro
 	if err != nil {
 		return tree.Spec{}, err
 	}
-	return spec.Parse(name, []byte(text))
+	return spec.ParseStored(name, []byte(text))
 }

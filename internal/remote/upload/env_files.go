@@ -157,7 +157,7 @@ func (d *Deploy) fetchRunningTree(ctx context.Context, name string) (*tree.Spec,
 	if err != nil {
 		return nil, err
 	}
-	running, err := spec.Parse("the running tree "+name, []byte(text))
+	running, err := spec.ParseStored("the running tree "+name, []byte(text))
 	if err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (d *Deploy) isVolumeFilled(ctx context.Context, t *treeFile, v tree.Volume)
 		return exists
 	}
 	text, _ := d.client.Spec(ctx, t.spec.Name)
-	current, err := spec.Parse("", []byte(text))
+	current, err := spec.ParseStored("", []byte(text))
 	return err == nil && slices.ContainsFunc(appendImageUses(nil, current.Name, current.Children), func(u imageUse) bool {
 		return slices.ContainsFunc(u.child.Program.Volumes, func(other tree.Volume) bool {
 			return other.Name == v.Name && (other.Subfolder == v.Subfolder || other.Subfolder == "")
