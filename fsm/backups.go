@@ -102,11 +102,15 @@ type BackupChange struct {
 	// Request is for BackupRequest, and Repository is for BackupStored.
 	Request    repostate.Request `cbor:"20,keyasint,omitzero"`
 	Repository repostate.State   `cbor:"21,keyasint,omitzero" level:"4"`
+	// Snapshot makes BackupRemove remove a snapshot in a repository, instead of a copy.
+	Snapshot *RemovedSnapshot `cbor:"22,keyasint,omitempty" key:"remove a snapshot" level:"9"`
 }
 
 func (s *state) changeBackups(cmd *Command) Result {
 	c := cmd.Backup
 	switch {
+	case c.Op == BackupRemove && c.Snapshot != nil:
+		return Result{Err: s.removeSnapshot(*c.Snapshot, cmd.By)}
 	case c.Op == BackupRemove:
 		return Result{Err: s.removeBackup(c.Path, cmd.By)}
 	case c.Op == BackupRestore && c.Restore != nil:

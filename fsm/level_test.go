@@ -54,7 +54,7 @@ func TestSnapshotOfALevelToCome(t *testing.T) {
 // of another. What differs since must stand behind a level that no release has yet, and be left out
 // below it; then the digest here is that of the new types.
 func TestFormOfTheState(t *testing.T) {
-	if now := formOf(reflect.TypeFor[snapshot]()); now != "e867a743" || forms[0] != "f842bb55" {
+	if now := formOf(reflect.TypeFor[snapshot]()); now != "2ddf182b" || forms[0] != "f842bb55" {
 		t.Errorf("the stored types have the digest %s, and level 0 has the form %s", now, forms[0])
 	}
 	if all := slices.Compact(slices.Sorted(slices.Values(forms[:]))); len(all) != len(forms) {

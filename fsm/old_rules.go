@@ -75,6 +75,8 @@ const (
 	trustLevel = 9
 	// manyVolumesLevel raised the limit of volumes from oldMaxVolumes to MaxVolumes.
 	manyVolumesLevel = 9
+	// erasureLevel brought erasures.go.
+	erasureLevel = 9
 )
 
 // oldRulesApply reports whether the state is below the newest level.
@@ -109,6 +111,8 @@ func (s *state) oldRulesLackFenceTime() bool { return s.level < fenceTimeLevel }
 func (s *state) oldRulesLackTrust() bool { return s.level < trustLevel }
 
 func (s *state) oldRulesAllowFewVolumes() bool { return s.level < manyVolumesLevel }
+
+func (s *state) oldRulesLackErasures() bool { return s.level < erasureLevel }
 
 func (s *state) oldRulesLackAdoption() bool { return s.level < adoptionLevel }
 

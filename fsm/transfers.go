@@ -94,6 +94,8 @@ type VolumeChange struct {
 	Marks []VolumeMark `cbor:"7,keyasint,omitempty" json:"marks" level:"3"`
 	// NoSpace is set if VolumeAbort ends a restore whose target has no room.
 	NoSpace bool `cbor:"20,keyasint,omitempty" json:"no_space" level:"4"`
+	// Clearance is the content of VolumeCleared.
+	Clearance *Clearance `cbor:"21,keyasint,omitempty" json:"clearance" level:"9"`
 }
 
 func unknownVolumeError(name string) error {
@@ -116,6 +118,9 @@ func (t *volumeTable) transferIndex(generation uint64) int {
 func (s *state) changeVolumes(c *VolumeChange, by string) Result {
 	if c.Op == VolumeMarks {
 		return s.recordMarks(c.Marks)
+	}
+	if c.Op == VolumeCleared && c.Clearance != nil {
+		return Result{Err: s.clearPlace(c.Clearance, c.Why)}
 	}
 	if i := s.volumes.transferIndex(c.Transfer); i >= 0 {
 		return s.advanceTransfer(s.volumes.Transfers[i], c)

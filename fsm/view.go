@@ -196,7 +196,7 @@ func (s *state) completeOrder(nodeID string, o *tree.Order) bool {
 	if t := s.trees[tree.TreeName(o.Path)]; t != nil {
 		o.Position = t.Position(o.Path, s.trees)
 	}
-	return s.addVolumesToOrder(nodeID, o)
+	return s.addVolumesToOrder(nodeID, o) && !s.mustWaitForErasure(nodeID, o)
 }
 
 // delayForQuarantine delays the start of an exclusive life until the quarantine has ended. Its node may

@@ -73,6 +73,7 @@ func (s *survey) checkCluster() {
 	s.checkVersions()
 	s.checkVolumes()
 	s.checkBackups()
+	s.checkErasures()
 	s.checkFiles()
 	s.checkFailoverRoom()
 	s.checkSpread()

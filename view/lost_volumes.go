@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
@@ -10,6 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/status/mirror/status"
 	"github.com/selfware/selfware/supervisor/core"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file finds workers that wait for volumes whose node is lost or not in the cluster.
@@ -20,6 +22,9 @@ func (w *treeWalk) checkVolumeHome(c core.Inspected, volume volumestatus.Status)
 	mayReturn := volume.Availability != volumestatus.HomeGone
 	if mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader) {
 		return nil
+	}
+	if w.isRestoredWithItsPool(c, volume) {
+		return w.addLostInstance(c, volume)
 	}
 	f := w.addFinding(VolumeUnavailable, volume.Name, Act, c.Since(), func(f *finding) {
 		f.Path, f.lostHolder = c.Path(), volume.Home
@@ -39,6 +44,56 @@ func (w *treeWalk) checkVolumeHome(c core.Inspected, volume volumestatus.Status)
 	if len(f.volumes) > described {
 		w.describeLostVolumes(f, c)
 	}
+	return f
+}
+
+// lostInstances describes the named instances of a tree that can be restored together after the loss of their node.
+type lostInstances struct {
+	pools []string
+	// oldest is the instant of the oldest copy on a running node, or 0.
+	oldest tree.WallTime
+}
+
+// isRestoredWithItsPool reports whether c is a named instance for whose lost volume a backup is the best way on. A mirror, a
+// shared volume and a copy that was left in a store each have advice of their own.
+func (w *treeWalk) isRestoredWithItsPool(c core.Inspected, volume volumestatus.Status) bool {
+	hasOrphan := slices.ContainsFunc(w.r.Stores.Orphans, func(o diskreport.OrphanedCopy) bool { return o.Volume == volume.Name })
+	return c.Named() && volume.Group == nil && !volume.Mirror.HasImage() && !hasOrphan && len(w.restoreRemedies(volume.Volume)) > 0
+}
+
+// addLostInstance adds c to the one finding about the named instances of its tree that were on the home of a volume.
+func (w *treeWalk) addLostInstance(c core.Inspected, volume volumestatus.Status) *finding {
+	home, mayReturn := volume.HomeName, volume.Availability != volumestatus.HomeGone
+	f := w.addFinding(VolumeUnavailable, w.name+" on "+home, Act, c.Since(), func(f *finding) {
+		f.Path, f.lostHolder = c.Pool(), volume.Home
+		f.singular, f.plural = "waits for its data on "+home, "wait for their data on "+home
+	}).addSubject(c.Path())
+	lost := &f.lostInstances
+	if !slices.Contains(lost.pools, c.Pool()) {
+		lost.pools = append(lost.pools, c.Pool())
+	}
+	if len(lost.pools) > 1 {
+		f.Path = w.name
+	}
+	if backup, exists := w.v.BackupOf(volume.Volume); exists {
+		lost.oldest = min(cmp.Or(lost.oldest, backup.At), backup.At)
+	}
+	f.Cause, f.Remedies = "the current copies are on an earlier node named "+home+", which is not in this cluster", nil
+	if mayReturn {
+		f.Node, f.Cause = volume.Home, "the current copies are on "+home+", which is lost"
+		if w.explainBrokenLink(f, volume.Home) {
+			return f
+		}
+		if !c.Exclusive() && !slices.Contains(w.r.Stores.WentBack, volume.Home) {
+			f.Cause += "; " + textutil.MayStillServe(home)
+		}
+		f.addRemedies(w.returnRemedy(volume.Home, home))
+	}
+	text := "Restore their latest backups"
+	if lost.oldest != 0 {
+		text += ", which are up to " + Span(w.Now.Sub(lost.oldest.Time())) + " old"
+	}
+	f.addRemedies(Remedy{Text: text + "; the later changes are lost", Command: cmdline.FormatWithFlags("volumes restore", lost.pools, "--lost-node="+home)})
 	return f
 }
 

@@ -63,6 +63,10 @@ type finding struct {
 	siteDown string
 	// volumes has the names of the lost volumes that the workers wait for.
 	volumes []string
+	// lostInstances is set for the named instances that wait for their volumes on one node.
+	lostInstances lostInstances
+	// erasure is the number of the first erasure that the finding is about.
+	erasure uint64
 	// isShortOfRoom is set for a node that is short of memory or disk space.
 	isShortOfRoom bool
 

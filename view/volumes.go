@@ -37,6 +37,8 @@ type StoreReport struct {
 	Mirrors map[string]status.Advice `json:"mirrors,omitempty"`
 	// EarlierBackups says what the repositories of new volumes have, by the path of the backup.
 	EarlierBackups map[string]volumestatus.EarlierBackup `json:"earlier_backups,omitempty"`
+	// Erasures says how far the leader has come in each place of the unfinished erasures.
+	Erasures []volumestatus.ErasureProgress `json:"erasures,omitempty"`
 }
 
 // ScarceFiles are shipped files of a current revision that less than a majority of the voters has.

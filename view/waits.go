@@ -52,6 +52,9 @@ func (w *treeWalk) findObstacle(c core.Inspected) *finding {
 	case w.v.LockedOut(w.r.Leader) && len(c.Spec().Program.UsesSecrets()) > 0:
 		return w.reportLocked(Act)
 	}
+	if f := w.checkErasureWait(c); f != nil {
+		return f
+	}
 	return w.checkVolumesOfWorker(c)
 }
 

@@ -251,6 +251,10 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			cmd.Volume.Transfer = v.Transfers()[0].Generation
 		}
 		return cmd
+	case "names":
+		cmd := fsm.Command{Type: fsm.TypeNames}
+		w.must(json.Unmarshal([]byte(rest), &cmd.Names))
+		return cmd
 	case "backup":
 		cmd := fsm.Command{Type: fsm.TypeBackup}
 		w.must(json.Unmarshal([]byte(more), &cmd.Backup))

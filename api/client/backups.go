@@ -35,9 +35,10 @@ func (c *Client) CancelBackup(ctx context.Context, path string) (apitype.Done, e
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/runs", query: url.Values{"path": {path}}})
 }
 
-// RemoveBackup deletes the copy that a node has as the backup of a volume. name is an apitype.Backup.Name.
+// RemoveBackup deletes a copy on a node, or a snapshot in a repository. name is an apitype.Backup.Name. A snapshot is gone when
+// Erasures no longer lists it. Config.Timeout does not apply.
 func (c *Client) RemoveBackup(ctx context.Context, name string) (apitype.Done, error) {
-	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/backups/" + url.PathEscape(name)})
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/backups/" + url.PathEscape(name), noTimeout: true})
 }
 
 // RestoreBackup begins to restore the backup with a name. VolumeRestore follows the restore. Config.Timeout does not apply.

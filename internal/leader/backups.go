@@ -211,7 +211,10 @@ func (c *Coordinator) ListSnapshots(ctx context.Context, volume string, settings
 		return nil, err
 	}
 	repository, nodes := c.findRepositoryReaders(settings)
-	return c.listSnapshotsOn(ctx, nodes, volume, repository)
+	var erasures []fsm.Erasure
+	c.cfg.Cluster.Machine().View(func(v fsm.View) { erasures = v.Erasures() }) // before the list, during which they may end
+	backups, err = c.listSnapshotsOn(ctx, nodes, volume, repository)
+	return c.withoutErasedSnapshots(backups, erasures), err
 }
 
 func (c *Coordinator) listSnapshotsOn(ctx context.Context, nodes []*fsm.Node, volume string, repository plan.Repository) (_ [][]restic.Snapshot, err error) {

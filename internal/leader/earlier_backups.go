@@ -156,7 +156,7 @@ func listCandidates(oldestFirst []restic.Snapshot, others map[string]OtherVolume
 	var ids []string
 	last := make(map[string]volumestatus.Candidate)
 	for _, s := range oldestFirst {
-		if other, isOther := others[s.Identity]; isOther && !other.IsLater {
+		if other, isOther := others[s.Identity]; isOther && !other.IsLater && !other.IsGivenUp {
 			if !slices.Contains(ids, other.ID) {
 				ids = append(ids, other.ID)
 			}

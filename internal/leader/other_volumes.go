@@ -2,6 +2,7 @@ package leader
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -23,6 +24,8 @@ type OtherVolume struct {
 	IsLater bool
 	// IsRival is set if the data that counts may be in that volume, and not in the present one.
 	IsRival bool
+	// IsGivenUp is the result of fsm.View.IsGivenUp. Such a volume is no rival.
+	IsGivenUp bool
 }
 
 // rivalryAge is how long a volume that has outlived the restore of its data remains a rival after its last backup.
@@ -44,6 +47,13 @@ func (c *Coordinator) FindOtherVolumes(name string, snapshots []restic.Snapshot)
 		present.Volume, _ = v.Volume(name)
 		present.Name = name
 		others = present.findOthers(snapshots, time.Now())
+		for identity, other := range others {
+			id, _ := strconv.ParseUint(other.ID, 10, 64) // 0 for a volume of another cluster
+			if v.IsGivenUp(name, id) {
+				other.IsGivenUp, other.IsRival = true, false
+				others[identity] = other
+			}
+		}
 	})
 	return others
 }

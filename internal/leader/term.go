@@ -48,6 +48,7 @@ type term struct {
 	steps    transferSteps
 	releases releaseTable
 	searches backupSearches
+	erasers  eraserTable
 
 	// refreshing guards the fields below. Its holder reads the replicated state, so it must not be locked in a View.
 	refreshing  sync.Mutex
@@ -78,6 +79,7 @@ func newTerm(ctx context.Context, c *Coordinator, number uint64) *term {
 		steps:    transferSteps{submitting: make(map[uint64]bool), imports: make(map[string]*ownedImport)},
 		releases: releaseTable{homeWasAway: make(map[uint64]bool)},
 		searches: backupSearches{slots: make(chan struct{}, maxSearches)},
+		erasers:  eraserTable{byPlace: make(map[eraserKey]*eraser)},
 		scanner:  newScanner(c.cfg.Cluster.Machine()), links: make(map[string]*link), candidates: make(map[string]time.Time),
 	}
 	first := &situation{self: c.cfg.NodeID, roster: t.scanner.roster, volumes: t.scanner.volumes}
@@ -148,6 +150,9 @@ func (t *term) refresh() *published {
 	}
 	if s.volumes != previous.volumes {
 		t.updateSearches(s.volumes)
+	}
+	if !isSameSlice(s.volumes.erasures, previous.volumes.erasures) {
+		t.updateErasers(s.volumes.erasures)
 	}
 	t.releases.noteAbsentHomes(s)
 	t.advanceTransfers(s)

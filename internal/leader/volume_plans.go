@@ -18,6 +18,7 @@ type volumeState struct {
 	volumes   []*fsm.Volume
 	transfers []fsm.Transfer
 	removed   []fsm.RemovedVolume
+	erasures  []fsm.Erasure
 	last      uint64
 	// programs has the programs of the children whose volumes a move or a restore takes, by the generation of the transfer.
 	programs map[uint64][]*tree.Program
@@ -27,9 +28,9 @@ type volumeState struct {
 // readVolumes returns the current state of volumes. It returns previous if nothing has changed.
 func readVolumes(v fsm.View, previous *volumeState) *volumeState {
 	s := volumeState{volumes: v.VolumeRecords(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
-	s.backups = readBackups(v)
+	s.backups, s.erasures = readBackups(v), v.Erasures()
 	sameLists := s.backups.isSame(&previous.backups) && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
-	if sameLists && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
+	if sameLists && isSameSlice(s.erasures, previous.erasures) && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
 		return previous
 	}
 	return new(s)

@@ -49,8 +49,17 @@ func (n *Node) newStoreHost() *host.Host {
 			AllowTmpfs: os.Getenv(host.EnvTemporary) != "",
 		},
 		DataDir:   host.Absolute(n.dir),
+		EraseLog:  n.eraseLog,
 		SocketDir: filepath.Join(host.Absolute(n.dir), "run", "store"), Node: storeNode{n}, HasKeys: n.keys.hasClusterKeys, Log: n.log.With("part", "store"),
 	})
+}
+
+// eraseLog is the node's store.LogEraser.
+func (n *Node) eraseLog(path string, before tree.Epoch) error {
+	if n.runner == nil {
+		return nil // functions have no logs of their own
+	}
+	return n.runner.EraseLog(path, uint64(before))
 }
 
 // openShipping creates the coordinator, which directs the stores of all nodes while this node leads.

@@ -25,6 +25,7 @@ const (
 	Retried           Code = "retried"             // a child that stopped its tree begins to be retried
 	NamesDeleted      Code = "names_deleted"       // a named pool loses its names
 	NameHasData       Code = "name_has_data"       // a new name gets existing data
+	DataErased        Code = "data_erased"         // named instances are purged
 	RepairWithoutCopy Code = "repair_without_copy" // a repair cannot save the image first
 	StrandedCopy      Code = "stranded_copy"       // a node would leave with the only copy of some data
 	More              Code = "more"                // further risks that are not listed

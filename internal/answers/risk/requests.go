@@ -2,6 +2,7 @@ package risk
 
 import (
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -26,9 +27,19 @@ func ListDeletedNames(treeName string, counts map[string]int) (risks List) {
 // ListTakenOverData returns the risk that new names of a pool get existing volumes, or the backups of volumes with those names.
 func ListTakenOverData(pool string, volumes, backups []string) (risks List) {
 	if all := slices.Concat(volumes, backups); len(all) > 0 {
+		volume, _, _ := strings.Cut(all[0], "@")
+		purge := cmdline.FormatWithFlags("instances remove", []string{pool, path.Base(volume)}, "--purge")
 		risks.AddHarmfulAbout(NameHasData, strings.Join(all, " "), "a new instance of "+pool+" takes over the data that is kept under its name, in "+
-			listSomeNames(all), "choose another name, or first delete each of those, as with `"+cmdline.Format("volumes remove", all[0])+"`")
+			listSomeNames(all), "choose another name, or first erase that data, as with `"+purge+"`")
 	}
+	return risks.InTree(tree.TreeName(pool))
+}
+
+// ListErasedData returns the risk of purging some names of a pool. losses lists what is deleted. identity differs for a later
+// instance with one of the names.
+func ListErasedData(pool string, names []string, losses, identity string) (risks List) {
+	risks.AddHarmfulAbout(DataErased, pool+" "+identity, "erasing "+listSomeNames(names)+" of "+pool+" permanently deletes "+losses,
+		"leave out --purge")
 	return risks.InTree(tree.TreeName(pool))
 }
 

@@ -25,7 +25,7 @@ func InstancesCommand() *cli.Command {
 			"   If a new name would take over the data of an earlier instance, a person is asked, and a script needs --yes.",
 		Subcommands: []*cli.Command{
 			changeInstancesCommand("add", "start an instance for each name that the pool lacks", "wait until these instances serve and stay up", (*client.Client).AddInstances, flags.Yes()),
-			changeInstancesCommand("remove", "stop and remove instances; their volumes are kept", "wait until these instances have exited", (*client.Client).RemoveInstances),
+			removeInstancesCommand(),
 			{Name: "list", Usage: "print the names, one per line", ArgsUsage: "PATH", Action: connect.WithClient(listInstances)},
 		},
 	}

@@ -14,6 +14,9 @@ import (
 // RestorePreview says what the restore of a backup will do, and what will be lost. others are the backups of the same name.
 func RestorePreview(w io.Writer, b apitype.Backup, p apitype.RestorePreview, others []apitype.Backup, volumes []apitype.Volume, s Style) {
 	names := append([]string{b.Volume}, b.With...)
+	if slices.Equal(p.Sources, p.Volumes) { // the other instances of a named pool are left alone
+		names = slices.DeleteFunc(names, func(name string) bool { return name != b.Volume && !slices.Contains(p.Volumes, name) })
+	}
 	where := "in the repository"
 	if b.Node != "" {
 		where = "on " + b.Node
@@ -146,22 +149,40 @@ func NoRoomForBackup(w io.Writer, b apitype.Backup, failed apitype.VolumeRestore
 
 // Restored prints the result of a restore that is done, and what the operator may still have to do.
 func Restored(w io.Writer, r apitype.VolumeRestore) {
-	lines := []string{"Restored " + textutil.AndList(r.Volumes) + " on " + r.Node + "."}
-	for _, path := range r.Down {
-		lines = append(lines, path+" was not running, and stays stopped; `"+cmdline.Format("start", path)+"` starts it.")
-	}
+	RestoredBriefly(w, r)
+	var lines []string
 	if r.GoBack != "" {
 		lines = append(lines, "To go back to the last backup before this restore, run `"+r.GoBack+"`.",
 			"That backup stays for a day on its node. If it is in a repository, it stays there for at least a week.")
 	}
 	lines = append(lines, "A database in the backup has the schema and the passwords of "+formatInstant(r.At)+", whatever the secrets say now.")
-	if len(r.Migrations) == 0 {
+	switch {
+	case r.IsOfInstance: // its start has run its migrations
+	case len(r.Migrations) == 0:
 		lines = append(lines, "If the schema has changed since, run the migration again: `selfware-node restart CHILD` for the child that migrates at its start.")
-	} else {
+	default:
 		lines = append(lines, "If the schema has changed since, run the migration again. These commands repeat what ran at the tree's start:")
 	}
 	for _, command := range r.Migrations {
 		lines = append(lines, "  "+command)
 	}
 	printCleanLines(w, lines...)
+}
+
+// RestoredBriefly prints which volumes a restore has replaced, and which of their users stay stopped.
+func RestoredBriefly(w io.Writer, r apitype.VolumeRestore) {
+	printCleanLines(w, "Restored "+textutil.AndList(r.Volumes)+" on "+r.Node+".")
+	for _, path := range r.Down {
+		printCleanLines(w, path+" was not running, and stays stopped; `"+cmdline.Format("start", path)+"` starts it.")
+	}
+}
+
+// LostNodePreview says what the restore of the latest backups of a lost node's volumes would do.
+func LostNodePreview(w io.Writer, node string, backups []apitype.Backup, s Style) {
+	printCleanLines(w, "This restores "+textutil.Count(len(backups), "backup", "backups")+" on other nodes:")
+	for _, b := range backups {
+		printCleanLines(w, fmt.Sprintf("  %s (%s); the changes of the last %s will be lost", b.Name, textutil.Bytes(b.Bytes), s.formatAge(b.At)))
+	}
+	printCleanLines(w, "If "+node+" returns, it keeps the present data until you delete it.",
+		"Its programs may still be serving, so make sure that "+node+" is powered off.")
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
+	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
@@ -30,6 +31,8 @@ const (
 	restorePollInterval = 20 * time.Millisecond
 	// restoreRetryTimeout is how long restore keeps asking a cluster that does not answer.
 	restoreRetryTimeout = time.Minute
+	// snapshotIDLength is the length of what follows the @ in the name of a snapshot.
+	snapshotIDLength = 8
 )
 
 func backupsCommand() *cli.Command {
@@ -44,7 +47,7 @@ func backupsCommand() *cli.Command {
 
 func restoreVolumeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "restore", Usage: "replace the data of a volume by a backup", ArgsUsage: "VOLUME|BACKUP",
+		Name: "restore", Usage: "replace the data of a volume by a backup", ArgsUsage: "VOLUME|BACKUP|PATH...",
 		Description: "   It says what will be lost and asks for confirmation. Then it stops the volume's children, restores all\n" +
 			"   volumes that were backed up at the same instant, and starts the children again. The backup and the\n" +
 			"   replaced data are kept for at least a day, and so is the last backup before the restore.\n" +
@@ -52,10 +55,13 @@ func restoreVolumeCommand() *cli.Command {
 			"   asks whether to use the backup up; --yes answers that too. A lost node keeps the replaced data until you\n" +
 			"   delete it.\n\n" +
 			"   It takes the latest backup of VOLUME, or the BACKUP that `volumes backups` lists, such as shop/pgdata@17.\n" +
-			"   If the latest backup may be from a rehearsal, it lists the candidates, and you must name one.",
+			"   If the latest backup may be from a rehearsal, it lists the candidates, and you must name one.\n\n" +
+			"   With --lost-node, it restores the latest backups of all volumes that the children at or below each PATH have on\n" +
+			"   that node, such as those of a named pool. You can repeat the command after an interruption.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "at", Usage: "take the last backup at or before this `TIME`, such as 2h, 15:04 or 2026-11-04T03:00:00Z"},
 			&cli.StringFlag{Name: "into", Usage: "restore into this other volume or tree (`NAME`), such as staging, and leave VOLUME as it is"},
+			&cli.StringFlag{Name: "lost-node", Usage: "restore all volumes of PATH that wait for this lost `NODE`"},
 			flags.Yes(),
 		},
 		Action: connect.WithClient(restoreVolume),
@@ -98,7 +104,7 @@ func repositoryError(list apitype.Backups) (err error) {
 func removeBackup(c *cli.Context, cl *client.Client) error {
 	name := c.Args().First()
 	if console.ShouldPrompt(c) {
-		if err := console.Confirm(c, "This permanently deletes the backup "+show.Clean(name)+" on its node. Continue?"); err != nil {
+		if err := console.Confirm(c, "This permanently deletes the backup "+show.Clean(name)+". Continue?"); err != nil {
 			return err
 		}
 	}
@@ -107,7 +113,10 @@ func removeBackup(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	return nil
+	if _, number, _ := strings.Cut(name, "@"); len(number) != snapshotIDLength { // a copy, which an older cluster can remove too
+		return nil
+	}
+	return await.Erased(c.Context, cl, await.ErasureTimeout, func(e apitype.Erasure) bool { return e.Snapshot == name })
 }
 
 func noBackupError(volume string) error {
@@ -116,6 +125,12 @@ func noBackupError(volume string) error {
 }
 
 func restoreVolume(c *cli.Context, cl *client.Client) error {
+	if c.IsSet("lost-node") {
+		return restoreLostNode(c, cl)
+	}
+	if c.NArg() > 1 {
+		return exit.Usagef("unexpected argument %q: name one volume or backup, or add --lost-node", c.Args().Get(1))
+	}
 	choice, err := parseBackupChoice(c)
 	if err != nil {
 		return err

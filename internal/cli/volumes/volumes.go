@@ -70,11 +70,13 @@ func Command() *cli.Command {
 				Action: connect.WithClient(importVolume),
 			},
 			{
-				Name: "remove", Usage: "delete a volume and its data, or a backup on a node", ArgsUsage: "VOLUME",
+				Name: "remove", Usage: "delete a volume and its data, or a backup", ArgsUsage: "VOLUME",
 				Description: "   A child that runs on the volume must be stopped first. It gets a new, empty volume at its next start.\n" +
 					"   The volume's backup stays until you remove it by its own name, such as shop/pgdata@17. The command asks\n" +
 					"   for confirmation only in a terminal. If the volume's node does not answer, that node keeps its copy\n" +
-					"   until you delete it, and `status` says where once the node is back.",
+					"   until you delete it, and `status` says where once the node is back.\n\n" +
+					"   For a snapshot, the command waits until its data has left the repository. Removing the last volume of a\n" +
+					"   removed named instance also erases that instance's logs.",
 				Flags:  []cli.Flag{flags.Yes()},
 				Action: connect.WithClient(removeVolume),
 			},

@@ -30,6 +30,26 @@ func (r *Runner) LogNames(ctx context.Context, top string) ([]string, error) {
 	return r.logs.Names(ctx, top)
 }
 
+// EraseLog is logs.Store.Erase. It also fails while an earlier run of the child has not had its last event, because its hooks
+// may still start.
+func (r *Runner) EraseLog(name string, before uint64) error {
+	if r.hasRunBefore(name, before) {
+		return fmt.Errorf("%s has not exited yet", name)
+	}
+	return r.logs.Erase(name, before)
+}
+
+func (r *Runner) hasRunBefore(name string, epoch uint64) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, p := range r.byKey {
+		if p.name == name && p.kind == kindChild && p.output.config.Epoch < epoch {
+			return true
+		}
+	}
+	return false
+}
+
 // SetLogAge changes Log.MaxAge for the running process of key. Nothing happens if key is unknown.
 func (r *Runner) SetLogAge(key string, age time.Duration) {
 	r.mu.Lock()

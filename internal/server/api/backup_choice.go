@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/storage/restic"
 	"github.com/selfware/selfware/tree"
 )
@@ -118,7 +119,8 @@ func (s *Server) planRestore(ctx context.Context, choice RestoreChoice) (change 
 // they stay consistent. It brings along nothing if these children also use the source, since they then get a copy beside it.
 func (b namedBackup) pairVolumes(v fsm.View, into string) (sources, targets []string) {
 	if into == "" || into == b.volume {
-		return b.volumes, b.volumes
+		sources = b.listVolumesInPlace(v)
+		return sources, sources
 	}
 	treeName, companions := tree.TreeName(into), decide.VolumesUsedWith(v, into)
 	if slices.Contains(companions, b.volume) {
@@ -137,6 +139,18 @@ func (b namedBackup) pairVolumes(v fsm.View, into string) (sources, targets []st
 		}
 	}
 	return sources, targets
+}
+
+// listVolumesInPlace returns the volumes that a restore without another target replaces. If a shared volume links the instances
+// of a named pool, a backup has all their volumes. The restore of one instance then leaves the others alone, unless their
+// node is lost.
+func (b namedBackup) listVolumesInPlace(v fsm.View) []string {
+	volume, _ := v.Volume(b.volume)
+	isHomeLost := volume.ID != 0 && volumestatus.AvailabilityOn(v.Roster().Node(volume.Home)) != volumestatus.Available
+	if pool, _ := v.FindInstanceOfVolume(b.volume); pool == "" || isHomeLost {
+		return b.volumes
+	}
+	return slices.DeleteFunc(slices.Clone(b.volumes), func(name string) bool { return instanceSuffix(name) != instanceSuffix(b.volume) })
 }
 
 // instanceSuffix returns "/2" for the volume shop/cache/2, and "" for a volume without an instance.

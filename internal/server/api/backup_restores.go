@@ -121,8 +121,10 @@ func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 	case r.Failure != "":
 		out.Status, out.MayUseUp = "failed", r.MayUseUp
 	default:
-		out.Node, out.Migrations = volume.HomeName, listMigrationCommands(p.v, r.Volumes)
-		out.GoBack = formatWayBack(p.v, r)
+		out.Node, out.GoBack, out.IsOfInstance = volume.HomeName, formatWayBack(p.v, r), areOfOneInstance(p.v, r.Volumes)
+		if !out.IsOfInstance {
+			out.Migrations = listMigrationCommands(p.v, r.Volumes)
+		}
 		for _, path := range p.v.VolumeUsers(r.Volumes...) {
 			if t := p.v.Tree(tree.TreeName(path)); t.IsStoppedByOperator(path) || t.HasFailed(path) {
 				out.Down = append(out.Down, path)
@@ -130,6 +132,12 @@ func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 		}
 	}
 	return out
+}
+
+// areOfOneInstance reports whether some volumes are all own volumes of the same named instance.
+func areOfOneInstance(v fsm.View, volumes []string) bool {
+	pool, _ := v.FindInstanceOfVolume(volumes[0])
+	return pool != "" && !slices.ContainsFunc(volumes, func(name string) bool { return instanceSuffix(name) != instanceSuffix(volumes[0]) })
 }
 
 // formatWayBack returns the command that restores the last backup before a restore, or "" if there is no other backup to go to.
@@ -147,7 +155,8 @@ func formatWayBack(v fsm.View, r fsm.Restore) string {
 }
 
 // listMigrationCommands returns the commands that run again what may be a migration in the tree of restored volumes: a child
-// that has finished, or a hook before_start. The users of the volumes have just run their hooks.
+// that has finished, or a hook before_start. The users of the volumes have just run their hooks, and a named instance
+// migrates only its own volumes.
 func listMigrationCommands(v fsm.View, volumes []string) (commands []string) {
 	users := v.VolumeUsers(volumes...)
 	if len(users) == 0 {
@@ -155,7 +164,7 @@ func listMigrationCommands(v fsm.View, volumes []string) (commands []string) {
 	}
 	for c := range v.Tree(tree.TreeName(users[0])).Inspect() {
 		switch spec := c.Spec(); {
-		case !c.Worker() || spec.Job != nil || spec.Program == nil:
+		case !c.Worker() || c.Named() || spec.Job != nil || spec.Program == nil:
 		case c.Phase() == tree.PhaseFinished:
 			commands = append(commands, cmdline.Format("start", c.Pool()))
 		case len(spec.Program.BeforeStart) > 0 && c.Wanted() && !slices.Contains(users, c.Path()):

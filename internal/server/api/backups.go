@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/leader"
 	"github.com/selfware/selfware/internal/model/applynote"
 	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/model/repostate"
 	"github.com/selfware/selfware/internal/storage/restic"
 	"github.com/selfware/selfware/tree"
 )
@@ -45,7 +46,7 @@ type backupInput struct {
 func (s *Server) addBackupRoutes() {
 	list := newGetOperation("backups", "/v1/backups", "volumes", "List the backups of volumes, on nodes and in repositories")
 	addRoute(s, await, access.Operate, list, s.getBackups)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-backup", "/v1/backups/{name}", "volumes", "Delete the copy of a volume that a node has as its backup"), s.removeBackup)
+	addRoute(s, await, access.Admin, newOperation(http.MethodDelete, "remove-backup", "/v1/backups/{name}", "volumes", "Delete a backup: a copy on a node, or a snapshot in a repository"), s.removeBackup)
 	s.addRestoreOfVolumesRoutes()
 	s.addBackupExportRoute()
 	s.addBackupSearchRoute()
@@ -88,7 +89,7 @@ func describeCopy(v fsm.View, c fsm.BackupCopy, reports map[string]plan.Report) 
 	b.With = slices.DeleteFunc(volumesOfCopy(v, c), func(name string) bool { return name == c.Volume })
 	where := volumestatus.AvailabilityOn(v.Roster().Node(c.Node))
 	if b.Earlier {
-		isRival := where != volumestatus.HomeGone && volumestatus.IsNew(volume, time.Now())
+		isRival := where != volumestatus.HomeGone && volumestatus.IsNew(volume, time.Now()) && !v.IsGivenUp(c.Volume, c.VolumeID)
 		b.Other = apitype.OtherVolume{ID: volumestatus.LocalVolumeID(c.VolumeID), Rival: isRival}
 	}
 	if c.KeptUntil > v.Clock() {
@@ -270,8 +271,18 @@ func findBackupToRun(v fsm.View, path string) (set fsm.BackupSet, found bool, er
 }
 
 func (s *Server) removeBackup(ctx context.Context, in *backupInput) (*answer[apitype.Done], error) {
-	cmd := fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupRemove, Path: in.Name}}
-	return s.submitCommand(ctx, in.Written, cmd, "Removed the backup "+in.Name+"; its data is being deleted")
+	change := fsm.BackupChange{Op: fsm.BackupRemove, Path: in.Name}
+	isRepeated := false
+	s.cluster.Machine().View(func(v fsm.View) { isRepeated = v.HasAnswered(in.Key) })
+	b, err := s.findNamedBackup(ctx, in.Name)
+	if err != nil && !isRepeated {
+		return nil, err
+	}
+	if b.settings != nil {
+		snapshot := b.snapshotOf(b.volume)
+		change.Snapshot = &fsm.RemovedSnapshot{Name: in.Name, Backup: snapshot.Backup, At: snapshot.At, Repository: repostate.Digest(b.settings.To)}
+	}
+	return s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeBackup, Backup: &change}, "Removed the backup "+in.Name+"; its data is being deleted")
 }
 
 // missingBackupNotes returns one note that names the volumes of tree files that have no backup, or nil if there are none.

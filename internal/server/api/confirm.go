@@ -132,7 +132,7 @@ func findRefusal(v fsm.View, cmd fsm.Command) (err error) {
 // countLockUnits returns how much of its trees' locks a command needs. Changes of names go together, except that a name which
 // leaves volumes behind must not be added and removed at once.
 func (s *Server) countLockUnits(cmd fsm.Command) int64 {
-	isShared := cmd.Type == fsm.TypeNames
+	isShared := cmd.Type == fsm.TypeNames && !cmd.Names.Purge
 	if isShared && len(cmd.Names.Remove) > 0 {
 		s.cluster.Machine().View(func(v fsm.View) { isShared = !poolHasVolumes(v, cmd.Names.Path) })
 	}

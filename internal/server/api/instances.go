@@ -44,12 +44,39 @@ func (s *Server) changeInstances(ctx context.Context, in *instancesInput) (*answ
 	if err := tree.CheckNames(change.Add, change.Remove); err != nil { // the log need not carry a request that it would refuse
 		return nil, err
 	}
+	if change.Purge {
+		return s.purgeInstances(ctx, in)
+	}
 	present, absent := s.splitByPresence(change.Path, change.Remove)
 	note := s.describeVolumesOfNames(change.Path, change.Remove)
 	cmd := fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: change.Path, Add: change.Add, Remove: change.Remove}}
 	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
 		return textutil.JoinClauses(describeNameChange(change.Path, change.Add, present, absent), note)
 	})
+}
+
+// purgeInstances is changeInstances for a request with purge.
+func (s *Server) purgeInstances(ctx context.Context, in *instancesInput) (*answer[apitype.Done], error) {
+	change := in.Body
+	if requestInfoOf(ctx).rights.Role < access.Admin {
+		return nil, forbidden("erasing the data of an instance needs the role admin")
+	}
+	if len(change.Remove) == 0 || len(change.Add) > 0 {
+		return nil, badRequest("a request with purge needs names in remove, and none in add")
+	}
+	present, absent := s.splitByPresence(change.Path, change.Remove)
+	cmd := fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: change.Path, Remove: change.Remove, Purge: true}}
+	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
+		return textutil.JoinClauses(describeNameChange(change.Path, nil, present, absent), s.describePurge(change.Path, change.Remove))
+	})
+	if err != nil {
+		return nil, err
+	}
+	s.cluster.Machine().View(func(v fsm.View) {
+		data, _ := v.FindInstanceData(change.Path)
+		done.Body.Volumes = data.VolumesOf(change.Path, change.Remove)
+	})
+	return done, nil
 }
 
 // splitByPresence sorts names into those that a pool has and those that it lacks.

@@ -57,6 +57,9 @@ func listRisks(v fsm.View, cmd fsm.Command) (risks risk.List) {
 			risks = append(risks, listRisksOfDelete(v, part.Name)...)
 		case part.Type == fsm.TypeNames:
 			risks = append(risks, listRisksOfNewNames(v, part.Names.Path, part.Names.Add)...)
+			if part.Names.Purge {
+				risks = append(risks, listRisksOfPurge(v, part.Names.Path, part.Names.Remove)...)
+			}
 		case part.Type == fsm.TypeScale:
 			risks = append(risks, listRisksOfScale(v, apitype.Scale{Path: part.Scale.Path, Size: part.Scale.Size})...)
 		case isRevert(part):

@@ -22,7 +22,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 	reports, shortages := s.shipping.Reports(), s.shipping.Shortages()
 	r := view.StoreReport{Faults: make(map[string]string), NotCreated: make(map[string]string), Unusable: make(map[string]string)}
 	r.WentBack = s.cluster.WentBack()
-	r.EarlierBackups = s.shipping.EarlierBackups()
+	r.EarlierBackups, r.Erasures = s.shipping.EarlierBackups(), s.shipping.ErasureProgress()
 	s.cluster.Machine().View(func(v fsm.View) {
 		r.Mirrors = s.adviseOnMirrors(v)
 		for _, volume := range v.Volumes() {
@@ -52,7 +52,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 			r.Files = append(r.Files, view.ScarceFiles{Path: userOfFolder(v, short.Folder), Nodes: len(short.Holders), Voters: short.Kept, Damage: short.Damage})
 		}
 	})
-	if len(r.Faults)+len(r.NotCreated)+len(r.Files)+len(r.Unusable)+len(r.Orphans)+len(r.WentBack)+len(r.Mirrors)+len(r.EarlierBackups) == 0 {
+	if len(r.Faults)+len(r.NotCreated)+len(r.Files)+len(r.Unusable)+len(r.Orphans)+len(r.WentBack)+len(r.Mirrors)+len(r.EarlierBackups)+len(r.Erasures) == 0 {
 		return nil
 	}
 	return &r

@@ -48,6 +48,7 @@ func (s *Server) addVolumeRoutes() {
 	s.addVolumeOwnerRoute()
 	s.addVolumeDataRoutes(muxPath)
 	s.addBackupRoutes()
+	s.addErasureRoutes()
 	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 
@@ -173,6 +174,12 @@ func (l volumeLister) addUserAndTransfer(out *apitype.Volume, volume volumestatu
 
 func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (done *answer[apitype.Done], err error) {
 	cmd := fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeRemove, Volumes: []string{in.Name}}}
+	logsNote := s.volumeNote(func(v fsm.View) string {
+		if instance := v.FindLastVolumeOwner(in.Name); instance != "" {
+			return "the logs of " + instance + " are being erased"
+		}
+		return ""
+	})
 	submit := func() (err error) {
 		done, err = s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string { return "Removed the volume " + in.Name })
 		return err
@@ -185,7 +192,7 @@ func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (done *answe
 	if len(kept) > 0 {
 		done.Body.KeptBy, fate = kept[0].HomeName, textutil.KeepsCopy(kept[0].HomeName)
 	}
-	done.Body.Message = textutil.JoinClauses(done.Body.Message, fate, s.removalNote(in.Name))
+	done.Body.Message = textutil.JoinClauses(done.Body.Message, fate, logsNote, s.removalNote(in.Name))
 	return done, nil
 }
 

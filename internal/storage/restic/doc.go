@@ -16,4 +16,5 @@
 //   - A snapshot cannot be read: lists leave it out and return an UnreadableError. Store goes on, and removes no snapshots.
 //   - The repository is damaged: Store reports that, and removes no snapshots.
 //   - The repository is append-only: Store succeeds, and reports that expired snapshots stay.
+//   - Erase is interrupted: the other volumes of each backup stay listed, and the next call deletes the data that is left.
 package restic

@@ -43,6 +43,8 @@ var (
 type listedSnapshot struct {
 	ID   string
 	Tags []string
+	// Original is its first id, if it has been changed or copied.
+	Original string
 }
 
 // listing collects the results of the runs of `restic snapshots` for one list.

@@ -24,13 +24,20 @@ type Snapshot struct {
 	Volumes int           `json:"volumes"`
 	Bytes   int64         `json:"bytes"`
 	At      tree.WallTime `json:"at"`
+	// erased names the volumes whose snapshots were taken out of the backup, with spaces between them. Tagging them has given
+	// the snapshot a new ID, so FirstID keeps its name the same.
+	erased  string
+	FirstID string `json:"first_id,omitempty"`
 }
 
 // shortIDLength is how much of the id of a snapshot restic shows.
 const shortIDLength = 8
 
 // Name returns the name by which an operator restores the snapshot, such as shop/pgdata@3f2a9c1d.
-func (s Snapshot) Name() string { return s.Volume + "@" + s.ID[:min(len(s.ID), shortIDLength)] }
+func (s Snapshot) Name() string {
+	id := cmp.Or(s.FirstID, s.ID)
+	return s.Volume + "@" + id[:min(len(id), shortIDLength)]
+}
 
 func (s Snapshot) isOfBackup(other Snapshot) bool {
 	return s.Backup == other.Backup && s.At == other.At
@@ -91,6 +98,7 @@ func (c Client) listAll(ctx context.Context, treeName string, p patience) (all [
 	listed, err := c.listSnapshots(ctx, treeTag(treeName), p)
 	for _, l := range listed {
 		if s, isOurs := parseSnapshot(treeName, l.ID, l.Tags); isOurs {
+			s.readErasedTags(l)
 			all = append(all, s)
 		}
 	}
@@ -116,18 +124,24 @@ func (c Client) List(ctx context.Context, treeName string) ([][]Snapshot, error)
 	return completeBackups(all), err
 }
 
-// completeBackups groups the result of listAll by backup, and leaves out the backups that lack a volume.
+// completeBackups groups the result of listAll by backup, and leaves out the backups that lack a volume which was not erased.
 func completeBackups(all []Snapshot) (backups [][]Snapshot) {
-	all = slices.CompactFunc(slices.Clone(all), Snapshot.isDuplicateOf)
+	for _, backup := range groupByBackup(all) {
+		if len(listVolumesOfBackup(backup)) == backup[0].Volumes {
+			backups = append(backups, slices.CompactFunc(slices.Clone(backup), Snapshot.isDuplicateOf))
+		}
+	}
+	return backups
+}
+
+// groupByBackup splits the result of listAll.
+func groupByBackup(all []Snapshot) (backups [][]Snapshot) {
 	for len(all) > 0 {
 		count := 1
 		for count < len(all) && all[count].isOfBackup(all[0]) {
 			count++
 		}
-		if count == all[0].Volumes {
-			backups = append(backups, all[:count:count])
-		}
-		all = all[count:]
+		backups, all = append(backups, all[:count:count]), all[count:]
 	}
 	return backups
 }

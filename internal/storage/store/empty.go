@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"runtime"
+	"slices"
 
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/model/plan"
@@ -27,7 +28,8 @@ func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch 
 
 func answerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string, onVolumesHere func()) (bool, error) {
 	caller, err := authorizeRoute(r)
-	if err != nil || (r.URL.Path == volume.SnapshotsPath || r.URL.Path == volume.ExportBackupPath) && !caller.Worker {
+	usesRepository := slices.Contains([]string{volume.SnapshotsPath, volume.ExportBackupPath, volume.EraseSnapshotsPath}, r.URL.Path)
+	if err != nil || usesRepository && !caller.Worker {
 		return false, err
 	}
 	report := plan.Report{Seq: 1, Arch: arch, Empty: true}

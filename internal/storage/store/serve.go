@@ -48,7 +48,7 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // isUrgent reports whether a child or a caller with a time limit may be waiting for the answer to a request.
 func isUrgent(r *http.Request) bool {
-	urgent := []string{pathPlan, pathPlanChanges, pathReport, pathVolumeUse, pathCommands, pathRoom}
+	urgent := []string{pathPlan, pathPlanChanges, pathReport, pathVolumeUse, pathCommands, pathRoom, pathEraseCopies}
 	return slices.Contains(urgent, r.URL.Path) || r.Header.Get(headerUrgent) != ""
 }
 
@@ -77,6 +77,8 @@ func (s *Store) serveRoute(w http.ResponseWriter, r *http.Request, caller Caller
 		return s.serveVolumeUse(r, caller)
 	case pathCommands:
 		return s.serveVolumesOfCommands(w, r)
+	case pathEraseCopies:
+		return serveErasures(w, r, s.volumes.Erase)
 	case pathManifest:
 		return s.serveManifest(w, r, caller)
 	case pathBlocks:

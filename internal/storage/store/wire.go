@@ -21,6 +21,8 @@ const (
 	pathReport        = "/v1/report"
 	pathVolumeUse     = "/v1/volume-use"
 	pathCommands      = "/v1/volumes-of-commands"
+	pathEraseLogs     = "/v1/erase/logs"
+	pathEraseCopies   = "/v1/erase/copies"
 	pathManifest      = "/v1/files/manifest"
 	pathBlocks        = "/v1/files/blocks"
 	pathFingerprints  = "/v1/files/fingerprints"

@@ -43,7 +43,7 @@
 //   - A copy with a stamp is deleted only if it belongs to this cluster and node, and a plan says that it was removed,
 //     that its transfer was aborted, or that it is outdated.
 //   - A copy that may have been current is deleted only if a move has copied it, or the leader has released it. Any other is
-//     stranded: the node reports it, and keeps it until the user deletes it.
+//     stranded: the node reports it, and keeps it until the user deletes it or an erasure covers it (erase.go).
 //   - An outdated copy is kept for a day. One that a move left behind is deleted earlier if the node has a newer retired
 //     copy of the volume. None is deleted while the volume's home is down, or is this node and lacks the current copy.
 //

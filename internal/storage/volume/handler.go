@@ -57,6 +57,7 @@ func (m *Manager) Handler(identify func(*http.Request) Caller) http.Handler {
 	route("GET "+Prefix+"owner", false, m.serveOwner)
 	route("POST "+ExportBackupPath, false, m.serveBackupExport)
 	route("POST "+SnapshotsPath, false, m.serveSnapshots)
+	route("POST "+EraseSnapshotsPath, false, m.serveSnapshotErasure)
 	route("POST "+Prefix+"manifest", true, m.serveManifest)
 	route("POST "+Prefix+"blocks", true, m.serveBlocks)
 	return mux

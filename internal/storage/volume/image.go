@@ -22,6 +22,17 @@ import (
 // MirrorsFolder is the folder of a store that has one folder for each mirror.
 const MirrorsFolder = "mirrors"
 
+// ImageStateFile is the file in the folder of a mirror that has its ImageOwner, among other things, as JSON.
+const ImageStateFile = "state"
+
+// ImageOwner says whose image a folder has.
+type ImageOwner struct {
+	Cluster  string `json:"cluster"`
+	Node     string `json:"node"`
+	Volume   string `json:"volume"`
+	VolumeID uint64 `json:"volume_id"`
+}
+
 // PlainFolder is the folder of a mirror in which a conversion builds the plain copy of its volume.
 const PlainFolder = "plain"
 

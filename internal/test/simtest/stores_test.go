@@ -117,7 +117,9 @@ func (p *process) runStore(ctx context.Context) {
 			m.store.requests.Add(1)
 			m.store.hang.wait()
 			store.SetCaller(r.Header, store.Caller{ID: r.Context().Value(callerKey{}).(string)})
-			st.ServeHTTP(w, r)
+			if !store.AnswerLogErasure(w, r, func(string, tree.Epoch) error { return nil }) { // simulated children have no logs
+				st.ServeHTTP(w, r)
+			}
 		}),
 	}
 	self := plan.Peer{ID: m.id, Address: p.self().Address}

@@ -59,7 +59,8 @@ func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Tas
 // describeLeftover decides about an image of a mirror in which the node has no part. The image stays as long as it may
 // be the best copy that is left.
 func (e *Exchange) describeLeftover(v fsm.View, node string, r steps.Report) steps.Leftover {
-	l := steps.Leftover{ID: r.ID, IsUnneeded: slices.Contains(v.RemovedVolumes(), fsm.RemovedVolume{Name: r.Volume, ID: r.VolumeID})}
+	l := steps.Leftover{ID: r.ID, IsErased: v.IsBeingErased(r.Volume, r.VolumeID, node)}
+	l.IsUnneeded = l.IsErased || slices.ContainsFunc(v.RemovedVolumes(), func(old fsm.RemovedVolume) bool { return old.Name == r.Volume && old.ID == r.VolumeID })
 	volume, exists := v.Volume(r.Volume)
 	l.IsSuperseded = l.IsUnneeded || volume.ID == r.VolumeID && volume.Generation > r.ID
 	if last, found := e.releases.FindRelease(r.Volume, r.ID); found && l.IsSuperseded && last.Mirror.HasImage() {

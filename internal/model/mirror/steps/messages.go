@@ -131,4 +131,6 @@ type Leftover struct {
 	IsSuperseded, IsReleased bool `json:",omitempty"`
 	// IsReplaced is set if two other nodes have the mirror in sync. The image may then go early if it is incomplete, or room is short.
 	IsReplaced bool `json:",omitempty"`
+	// IsErased is set with IsUnneeded if an erasure covers the volume. The image then goes, whatever it has.
+	IsErased bool `json:",omitempty"`
 }

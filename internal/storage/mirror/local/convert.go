@@ -139,7 +139,7 @@ func findLeftover(plan *steps.Plan, id uint64) (steps.Leftover, bool) {
 
 // mustKeepImage reports whether the image may have data that exists nowhere else, and that the user has not given up by choice.
 func (w *imageLoop) mustKeepImage(l steps.Leftover) bool {
-	if !w.state.WasUsed || l.IsReplaced {
+	if !w.state.WasUsed || l.IsReplaced || l.IsErased {
 		return false
 	}
 	// A conversion releases the image for the sake of its plain folder, so that release is void if the folder was never installed.

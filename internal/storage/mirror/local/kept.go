@@ -79,7 +79,7 @@ func (w *imageLoop) setCopyAside(t steps.Task) error {
 	}
 	w.log.Info("setting the previous copy of a volume aside for a day", "folder", w.asideDir())
 	s := w.state // WasUsed keeps the two folders from being deleted at once if the node loses its role
-	return w.swapWithAside(imageState{Cluster: s.Cluster, Node: s.Node, ID: s.ID, Volume: s.Volume, VolumeID: s.VolumeID, WasUsed: true})
+	return w.swapWithAside(imageState{ImageOwner: s.ImageOwner, ID: s.ID, WasUsed: true})
 }
 
 // hasRoomBesideAside reports whether the image can be completed while another image is set aside.

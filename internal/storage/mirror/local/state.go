@@ -12,16 +12,13 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-const stateFile = "state"
+const stateFile = volume.ImageStateFile
 
 // imageState describes an image on this node. It is stored as JSON.
 type imageState struct {
-	Cluster  string `json:"cluster"`
-	Node     string `json:"node"`
-	ID       uint64 `json:"id"`
-	Volume   string `json:"volume"`
-	VolumeID uint64 `json:"volume_id"`
-	Minor    int    `json:"minor"`
+	volume.ImageOwner
+	ID    uint64 `json:"id"`
+	Minor int    `json:"minor"`
 	// IsComplete is set once the image and its metadata exist. WasUsed is set before the image is first attached.
 	IsComplete bool `json:"complete,omitempty"`
 	WasUsed    bool `json:"used,omitempty"`

@@ -52,6 +52,8 @@ type Config struct {
 	SocketDir string
 	// Node answers the store's calls.
 	Node store.Node
+	// EraseLog answers the leader's erasures of logs, which need no store.
+	EraseLog store.LogEraser
 	// HasKeys reports whether the cluster has keys. Until then, the join token is all that identifies a node.
 	HasKeys func() bool
 	// Log may be nil.

@@ -59,6 +59,9 @@ func (h *Host) serveRequest(w http.ResponseWriter, r *http.Request) {
 	}
 	r = r.Clone(r.Context()) // the server must keep the original body, which AnswerWithoutStore may replace
 	store.SetCaller(r.Header, store.Caller{ID: id, Worker: keys.IsWorker(id) && id != h.cfg.NodeID})
+	if store.AnswerLogErasure(w, r, h.cfg.EraseLog) {
+		return
+	}
 	if !store.Exists(h.cfg.Dir) && h.answerWithoutStore(w, r) {
 		return
 	}

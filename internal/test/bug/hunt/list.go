@@ -184,6 +184,8 @@ var bugs = []bug{
 	{name: "empty-argument-accepted", promise: "-", what: "an empty argument counts as none", pkg: "internal/cli", test: "TestEveryCommandRefusesEmptyNames"},
 	{name: "repository-without-parent", promise: "P28", what: "a repository is created below an empty mount point", pkg: "internal/storage/restic", test: "TestRepositoryIsCreatedOnlyIfItsParentExists"},
 	{name: "unreadable-snapshot-unreported", promise: "P28", what: "a list that lacks an unreadable snapshot counts as complete", pkg: "internal/storage/restic", test: "TestUnreadableSnapshotHidesOnlyItself"},
+	{name: "prune-leaves-erased-data", promise: "P45", what: "an erasure removes snapshots, but not their data", pkg: "internal/storage/restic", test: "TestErasedDataLeavesTheRepository", says: "P45: "},
+	{name: "erasure-spares-stranded", promise: "P45", what: "a node that was lost keeps its copy of an erased volume", pkg: "internal/test/simtest", test: "TestErasureOutlastsLostNodesAndLeaders", says: "P45: "},
 	{name: "revert-is-not-asked", promise: "P41", what: "a rollback takes a volume away without a confirmation", pkg: "internal/server/api", test: "TestUnconfirmedRequestsLoseNothing", says: "P41: "},
 	{name: "refused-key-is-dropped", promise: "P43", what: "a key of Compose that cannot be honoured is dropped", pkg: "internal/compose/importer", test: "TestNoComposeKeyIsDroppedSilently", says: "P43: "},
 	{name: "request-key-ignored", promise: "P7", what: "the idempotency key is ignored", pkg: "internal/server/api", test: "TestOneKeyIsDoneOnce"},
