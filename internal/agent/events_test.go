@@ -149,7 +149,7 @@ func TestSpecOf(t *testing.T) {
 		Key: "shop/api@5", Name: "shop/api", Argv: p.Argv, Env: []string{"A=b"}, EnvFile: "env", Dir: "/srv", Secrets: secrets,
 		User: "u", Group: "g", Umask: &umask, Limits: map[string]runner.Limit{"nofile": {Soft: 10, Hard: 1<<64 - 1}},
 		NoNewPrivs: true, Capabilities: &runner.Only{List: []string{"chown"}}, Writes: &runner.Only{List: []string{"d"}},
-		StopSignal: "SIGINT", Grace: time.Second, MinUptime: time.Minute, Exclusive: true, LeaseOnly: true, Notify: true, Tail: true, Paused: true,
+		StopSignal: "SIGINT", Grace: time.Second, MinUptime: time.Minute, Exclusive: true, LeaseOnly: true, Notify: true, Tail: true, IsWake: true, Paused: true,
 		Probe:     &runner.Probe{TCP: "t", HTTP: "h", GRPC: "g", Exec: []string{"e"}, Notify: true, Interval: 1, Timeout: 2, StartTimeout: 3, SuccessThreshold: 4},
 		Readiness: &runner.Readiness{TCP: "t", HTTP: "h", GRPC: "g", Exec: []string{"e"}, Interval: 1, Timeout: 2, FailureThreshold: 3, SuccessThreshold: 4},
 		Liveness: &runner.Liveness{
@@ -171,7 +171,7 @@ func TestSpecOf(t *testing.T) {
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}
 	listens := []sockets.Port{{Network: "tcp", Number: 1}, {Network: "udp", Number: 1}, {Network: "tcp", Number: 2}}
 	p.Probe.Delay, want.Probe.Delay, want.Probe.DelayPorts = 5, 5, listens
-	got := runnerSpecOf(Launch{Path: "shop/api", Epoch: 5, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, LeaseOnly: true, Paused: true, Tail: true, Memo: "m", Folders: want.Folders, writers: want.Writers})
+	got := runnerSpecOf(Launch{Path: "shop/api", Epoch: 5, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, LeaseOnly: true, Paused: true, Tail: true, IsWake: true, Memo: "m", Folders: want.Folders, writers: want.Writers})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
