@@ -311,8 +311,8 @@ func (c *Coordinator) withoutErasedSnapshots(backups [][]restic.Snapshot, erasur
 		return slices.ContainsFunc(planned, func(e plan.Erasure) bool { return s.IsErasedBy(e, c.cfg.ClusterID) })
 	}
 	for _, backup := range backups {
-		if backup = slices.DeleteFunc(backup, isErased); len(backup) > 0 {
-			left = append(left, backup)
+		if staying := slices.DeleteFunc(backup, isErased); len(staying) > 0 {
+			left = append(left, staying)
 		}
 	}
 	return left
