@@ -14,7 +14,6 @@ func TestPurgeNeedsAnAdminAndAConfirmation(t *testing.T) {
 	const purge = `{"path":"shop/tenants","remove":["a","earlier"],"purge":true}`
 	w := newWorld(t, 1)
 	operator, admin := w.grantShop(access.Operate), w.grantShop(access.Admin)
-	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(2, "log: {to: journal}"))})
 	w.must(fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: "shop/tenants", Add: []string{"a", "b"}}})
 	if code, body := operator("POST", "/v1/instances", purge); code != 403 {
