@@ -122,7 +122,7 @@ func TestAddsWithoutVolumesAreCommittedTogether(t *testing.T) {
 func TestConcurrentAddsStayWithinTheShareOfVolumes(t *testing.T) {
 	w := newFilesWorld(t, 1)
 	operator := w.grantShop(access.Operate)
-	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(500, "volumes: [a, b, c, d, e, f, g, h, i, j]"))})
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, shopWithTenants(50, "volumes: [a, b, c, d, e, f, g, h, i, j]"))})
 	var accepted atomic.Int32
 	var requests sync.WaitGroup
 	for i := range 32 {
@@ -133,7 +133,7 @@ func TestConcurrentAddsStayWithinTheShareOfVolumes(t *testing.T) {
 		})
 	}
 	requests.Wait()
-	if got := accepted.Load(); got != 10 {
-		t.Errorf("%d names with 10 volumes each were accepted, want 10", got)
+	if got := accepted.Load(); got != 20 {
+		t.Errorf("%d names with 10 volumes each were accepted, want 20", got)
 	}
 }

@@ -50,21 +50,15 @@ func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, chil
 // sampleSettledMemory waits for the nodes to settle and then measures their anonymous memory several
 // times. The result is indexed by node, then by time.
 func (c *realCluster) sampleSettledMemory(ctx context.Context) ([][]float64, error) {
-	all, wait := make([][]float64, len(c.nodes)), settleTime
-	for range memoryPolls {
-		if err := sleepOrCancel(ctx, wait); err != nil {
+	var nodes []route
+	for _, m := range c.nodes {
+		pids, err := m.ownPIDs()
+		if err != nil {
 			return nil, err
 		}
-		wait = pollInterval
-		for i, m := range c.nodes {
-			kib, err := m.memoryKiB()
-			if err != nil {
-				return nil, err
-			}
-			all[i] = append(all[i], kib)
-		}
+		nodes = append(nodes, route{pids: pids})
 	}
-	return all, nil
+	return sampleMemoryOf(ctx, nodes)
 }
 
 // growthPerChild subtracts from each sample in after the lowest sample of the same node in before, and
