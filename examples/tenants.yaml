@@ -1,30 +1,25 @@
-# A process for each customer. The customers are not in this file: you add and
-# remove them by name while the tree runs.
+# A small service with a process, a host name and a volume for each customer.
+# The customers are not in this file: you add and remove them while the tree runs.
 #
 #   selfware-node dev examples/tenants.yaml
 #
 # Then, in another terminal, with the --data flag that dev prints:
 #
 #   selfware-node instances add saas/tenants acme bolt --wait
-#   selfware-node exec saas/front -- sh -c 'socat -u UNIX:$TENANTS/acme -'
-#   selfware-node instances remove saas/tenants bolt
+#   curl http://acme.saas.localhost:7080/
+#   selfware-node instances remove saas/tenants bolt --purge
 
 name: saas
-update: {parallel: 4, min_ready: 1s}   # a new version reaches four customers at a time
-
 children:
   - id: tenants
     pool:
       named: true
       max: 1000
       template:
-        run: [socat, -U, "TCP-LISTEN:$(PORT),bind=127.0.0.1,fork", "EXEC:echo hello from $(SELFWARE_INSTANCE)"]
-        ports: {hello: 7460}
+        # This stands for your application. It serves the customer's folder.
+        run: [busybox, httpd, -f, -p, "127.0.0.1:$(PORT)", -h, "$(VOLUME_DATA)"]
+        before_start: [sh, -c, 'echo "$SELFWARE_INSTANCE started: $SELFWARE_START_REASON" >> "$VOLUME_DATA/index.html"']
+        volumes: [data]
+        ports: {http: {at: 7460, url: "http://$(SELFWARE_INSTANCE).saas.localhost"}}
+        idle: 5s          # a real service would wait longer, such as 15m
         exclusive: true   # a customer's process never runs twice
-        grace: 1s
-
-  # This child stands for your application. It reaches the customer acme at the Unix
-  # socket $TENANTS/acme. A container would connect to acme.tenants.saas.internal:7460.
-  - id: front
-    run: sleep infinity
-    uses: {TENANTS: tenants}

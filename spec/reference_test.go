@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/test/reference"
 )
 
@@ -152,7 +153,7 @@ func section[T any](p keyPage, title, text string, entries []entry[T]) {
 		if len(restart) == len(entries) {
 			which = "any of these keys"
 		} else if len(restart) > 2*len(others) {
-			which = "any of these keys except " + strings.Join(others, " and ")
+			which = "any of these keys except " + textutil.AndList(others)
 		}
 		p.Add("A change of " + which + " restarts the worker.")
 	}
