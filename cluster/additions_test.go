@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // addName adds a name, and returns the index that the node must confirm, and a function that reports whether the addition is answered.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Replicas compare their hashes (P9) after checksumEvery entries, or after checksumAfter if there was at

@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/lineage"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Gossip is the part of package gossip that the cluster uses.

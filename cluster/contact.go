@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/decide/profiles"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // contact is what the leader knows directly about a node: from the node's session, and from probes of

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // TestOnlyNewsOfHealth: a repeated health report is not proposed again.

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/expand"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/volumeuse"
+	"github.com/selfware/selfware/fsm/mirror/record"
+	"github.com/selfware/selfware/internal/syntax/expand"
+	"github.com/selfware/selfware/internal/treeinfo/volumeuse"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/internal/decide/unseal"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // This file handles the keys of the cluster (package keys). The leader creates them and sends each node

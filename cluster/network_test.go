@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // TestNodesHearOnlyOfTheirOwnTrees also checks that nothing is sent twice, and that a node which has not reported to this

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // TestLeadsOnlyWhenCaughtUp: from the moment in which the next leader says that it leads, its

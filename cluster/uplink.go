@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/keys"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Connect opens this node's own session: with the leader if it is known, else with any node,

@@ -1,7 +1,7 @@
 package fsm
 
 import (
-	"github.com/selfware/selfware/internal/model/audit"
+	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // This file detects replicas whose state differs. A checksum entry makes every replica store the hash of

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 func checksum(sum *link.Sum) Command { return Command{Type: TypeChecksum, Sum: sum} }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/tree"
 )

@@ -3,7 +3,7 @@ package fsm
 import (
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )

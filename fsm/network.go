@@ -8,7 +8,7 @@ import (
 )
 
 // This file holds what the containers' network needs from the log: addresses that no two nodes share, and one setting for
-// the firewalls. Everything else about that network is a hint (package internal/model/netmap).
+// the firewalls. Everything else about that network is a hint (package internal/wire/netmap).
 
 // ContainerNetwork is the range from which containers get their addresses, and its division among the nodes. A value
 // is replaced, never modified.

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/mirror/record"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -1,6 +1,6 @@
 package fsm
 
-import "github.com/selfware/selfware/internal/model/mirror/record"
+import "github.com/selfware/selfware/fsm/mirror/record"
 
 // This file is the part of old_rules_commands.go that is about volumes, their mirrors and their backups.
 

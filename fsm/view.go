@@ -7,7 +7,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/expand"
+	"github.com/selfware/selfware/internal/syntax/expand"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )

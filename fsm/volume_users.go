@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/volumeuse"
+	"github.com/selfware/selfware/internal/treeinfo/volumeuse"
 	"github.com/selfware/selfware/tree"
 )
 

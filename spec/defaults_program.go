@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/expand"
+	"github.com/selfware/selfware/internal/syntax/expand"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/envfile"
+	"github.com/selfware/selfware/internal/syntax/envfile"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/tree"
 )

@@ -2,7 +2,7 @@ package spec
 
 import (
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/fields"
+	"github.com/selfware/selfware/internal/treeinfo/fields"
 )
 
 // processKeys are keys for processes only, not for functions.

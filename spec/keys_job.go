@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/schedule"
+	"github.com/selfware/selfware/internal/syntax/schedule"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/expand"
+	"github.com/selfware/selfware/internal/syntax/expand"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/selfware/selfware/internal/model/expand"
+	"github.com/selfware/selfware/internal/syntax/expand"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/selfware/selfware/internal/base/childcheck"
+	"github.com/selfware/selfware/supervisor/internal/childcheck"
 )
 
 // This file runs Child.Check beside each life of a worker. The check has a goroutine of its own, and a context that

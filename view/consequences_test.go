@@ -1,8 +1,8 @@
 package view_test
 
 import (
-	"github.com/selfware/selfware/internal/answers/lostnode"
 	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/view/lostnode"
 )
 
 func init() { view.ListGroups = listGroups }

@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -3,8 +3,8 @@ package view
 import (
 	"slices"
 
+	"github.com/selfware/selfware/fsm/brokenlink"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/status/brokenlink"
 )
 
 // explainBrokenLink reports whether a lost node is known to be running. If so, it adds the cause and the remedies to f, and

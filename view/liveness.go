@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 // reportLiveness makes n1 send a notice about the current run of shop/a, which no script can name.

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/eventcode"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/internal/status/eventcode"
+	"github.com/selfware/selfware/internal/wire/diskreport"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )

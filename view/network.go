@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 func TestOtherWarningsDoNotHideAPostedWarning(t *testing.T) {

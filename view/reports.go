@@ -7,9 +7,9 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/diskreport"
+	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )

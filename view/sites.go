@@ -9,9 +9,9 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/status/sitestatus"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // This file finds the problems of URLs and their certificates.

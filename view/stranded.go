@@ -5,7 +5,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 // This file describes the copy that a node has kept, because its volume was replaced or removed without that node.

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/status/mirror/status"
+	"github.com/selfware/selfware/internal/storage/mirror/status"
 )
 
 // announceTakeovers adds to the finding about a lost or unreachable node which standbys take over its volumes, and when.

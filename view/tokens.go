@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/status/grantterms"
 	"github.com/selfware/selfware/tree/message"
+	"github.com/selfware/selfware/view/grantterms"
 )
 
 const (

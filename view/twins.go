@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/model/twins"
+	"github.com/selfware/selfware/internal/treeinfo/twins"
 )
 
 // checkSpreadOfTwins reports Compose services with the same image that share a node, although a node without such a service

@@ -11,8 +11,8 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/status/mirror/status"
+	"github.com/selfware/selfware/internal/storage/mirror/status"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )

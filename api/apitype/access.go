@@ -3,7 +3,7 @@ package apitype
 import (
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Grant is a request to give a person or a program access to the API.

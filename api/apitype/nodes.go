@@ -2,10 +2,10 @@ package apitype
 
 import (
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/diskreport"
+	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/view"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/model/emptyname"
+	"github.com/selfware/selfware/internal/wire/emptyname"
 )
 
 // checkNames refuses a request with an empty name, in the same way as a node of this release.

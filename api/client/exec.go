@@ -8,7 +8,7 @@ import (
 	"net/url"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/base/execstream"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 // ExecTarget returns the worker at path, or one of its instances, in which Exec can run a command.

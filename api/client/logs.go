@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/base/logstream"
+	"github.com/selfware/selfware/internal/wire/logstream"
 )
 
 // maxLogLine limits a line that arrives in parts. Nodes send at most half as much.

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/process/runner/logs"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/supervisor/health"
 	"github.com/selfware/selfware/tree"
 )

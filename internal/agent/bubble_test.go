@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/agent"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,11 +7,11 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/selfware/selfware/tree"
 )
 

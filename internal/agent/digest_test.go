@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // TestKeptOrders: in a new session what the leader calls kept goes on, with its lease, and the rest stops.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/test/keepertest"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/agent"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // TestStartsAndEndsAreLogged: one line says that a child has started and why, one how it ended. Only a

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/agent"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

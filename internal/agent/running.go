@@ -3,7 +3,7 @@ package agent
 import (
 	"cmp"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

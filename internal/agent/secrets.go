@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

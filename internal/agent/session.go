@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Reasons for which the agent ends a session.

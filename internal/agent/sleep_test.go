@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // startSession begins a session, in which all unacknowledged events are sent again.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/expand"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/syntax/expand"
+	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/selfware/selfware/tree"
 )
 

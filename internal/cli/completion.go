@@ -13,11 +13,11 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/exit"
-	"github.com/selfware/selfware/internal/compose/importer"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/internal/remote/logins"
+	"github.com/selfware/selfware/internal/remote/ssh"
 	"github.com/selfware/selfware/tree"
 )
 

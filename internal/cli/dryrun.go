@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
-	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

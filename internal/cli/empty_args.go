@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/cli/exit"
-	"github.com/selfware/selfware/internal/model/emptyname"
+	"github.com/selfware/selfware/internal/wire/emptyname"
 )
 
 // This file refuses empty arguments and values for all commands, so that a command can take "" to mean that none was given.

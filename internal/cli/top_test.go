@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/pty"
+	"github.com/selfware/selfware/internal/process/pty"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 

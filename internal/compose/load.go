@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
 )
 
 // This file finds out which variables a project has a value for, and which it lacks. An empty variable counts as missing,

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
 )
 
 const projectNameVariable = "COMPOSE_PROJECT_NAME"

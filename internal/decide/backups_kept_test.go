@@ -8,8 +8,8 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/fsm/mirror/record"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // keptBackupLevel is the first level at which a restore keeps its backup.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/tree"
 )
 

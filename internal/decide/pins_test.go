@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/seed"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )

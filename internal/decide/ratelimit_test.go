@@ -9,9 +9,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 func TestLimitsMoves(t *testing.T) {

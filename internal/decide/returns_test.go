@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // newStoppedCluster runs children on three nodes, and shuts down n1 and n2. n3 then has all of them, and the log ends. It

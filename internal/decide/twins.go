@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/twins"
+	"github.com/selfware/selfware/internal/treeinfo/twins"
 	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/twins"
 	"github.com/selfware/selfware/internal/test/seed"
+	"github.com/selfware/selfware/internal/treeinfo/twins"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // busyServices make n3 the last choice of a placement by the number of children.

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // nodeWithConsole has a command on shop/data. Its first answers are errors.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/pipenet"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/store"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // newBareLink returns a link without a goroutine or a store.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file keeps the stores from copying mirrored volumes. The move of such a volume makes the target its standby, and

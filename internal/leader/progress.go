@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // maxNamedNodes limits how many nodes an error describes.

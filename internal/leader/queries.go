@@ -10,7 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/storage/store"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 )
 
 // describeRefusal says what uses the disks of the blocking nodes, and what would let the deploy succeed.

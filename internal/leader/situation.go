@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // situation is everything that plans and checks depend on, at one moment. It is immutable, and its methods are pure.

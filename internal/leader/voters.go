@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/cluster"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file keeps the retained folders on a majority of the voters while the voters change (P21).

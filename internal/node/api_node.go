@@ -9,16 +9,16 @@ import (
 
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
-	"github.com/selfware/selfware/internal/model/netmap"
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/process/runner/logs"
+	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/api"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
+	"github.com/selfware/selfware/internal/wire/diskreport"
+	"github.com/selfware/selfware/internal/wire/execstream"
+	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // storeInitialRange writes the range of `init --container-range` into the log, as soon as this node leads its new cluster. It

@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/storage/diskusage"
 	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/internal/storage/store/host"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/supervisor/health"
 )
 

@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/storage/store/host"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/supervisor/health"
 )
 

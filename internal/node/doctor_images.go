@@ -10,11 +10,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/network/uplink"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/internal/status/imagecheck"
+	"github.com/selfware/selfware/internal/remote/imagecheck"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // imageCheckMaxAge is how long after the leader's last question about images the cluster counts as having images. While it

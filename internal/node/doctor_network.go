@@ -7,10 +7,10 @@ import (
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/mesh"
 	"github.com/selfware/selfware/internal/network/nodenet"
 	"github.com/selfware/selfware/internal/network/uplink"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // networkCheck is the name of doctor's check of the containers' network.

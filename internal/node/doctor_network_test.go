@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nodenet"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 func TestDoctorFindsFaultsOfContainerNetwork(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/network/nodenet"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/server/outside"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // examineOutside returns a report with only the findings about traffic from and to the internet.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/wire/execstream"
 	"github.com/selfware/selfware/tree"
 )
 

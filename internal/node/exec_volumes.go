@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/selfware/selfware/internal/base/execstream"
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/execstream"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 // volumeCommands lists the commands of `exec --new` on this node. Unlike other commands, they do not exit with their

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/supervisor/health"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/keys"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Files of the data dir.

@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // openListeners listens on the cluster port and the API port. The keeper gets a copy of the cluster

@@ -14,8 +14,8 @@ import (
 	"github.com/selfware/selfware/internal/agent/childreport"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/leader/notify"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 var processStart = time.Now()

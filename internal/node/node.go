@@ -25,14 +25,14 @@ import (
 	"github.com/selfware/selfware/internal/base/ownnode"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/leader"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/process/waitlist"
 	"github.com/selfware/selfware/internal/relay/control"
 	"github.com/selfware/selfware/internal/server/api"
-	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/storage/diskusage"
 	"github.com/selfware/selfware/internal/storage/store/host"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/agent/childreport"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 // listNotices returns the problems that only this node knows. Each part must answer within a fraction of a second.

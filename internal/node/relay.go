@@ -13,11 +13,11 @@ import (
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/decide/profiles"
 	"github.com/selfware/selfware/internal/leader/issuer"
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/relay/control"
 	"github.com/selfware/selfware/internal/relay/system"
 	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 )
 

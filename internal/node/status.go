@@ -10,9 +10,9 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/tree"
 )

@@ -17,8 +17,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // This file decides whether this release may take over a running node from the previous release. It only reads the data

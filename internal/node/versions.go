@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/selfware/selfware/internal/answers/peerversion"
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/remote/peerversion"
 )
 
 // This version must not run beside one that is older than the previous release. So until a recent leader has accepted it, a

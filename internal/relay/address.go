@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // address is an address of the cluster, with the state of this node's clients that use it. It is guarded

@@ -10,9 +10,9 @@ import (
 
 	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/internal/relay/route"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 func TestSocketsForContainersOnTheMachine(t *testing.T) {

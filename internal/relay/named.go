@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file serves the instances of named pools. Each instance has an address for each port of its pool, whose route has no

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

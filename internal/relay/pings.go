@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // This file finds out which nodes this relay cannot reach. It pings the gate of a node that the leader suspects, that is lost

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // avoidTime is how soon after a suspicion a relay must avoid a node that does not answer.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay/route"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // relay is the state of Serve.

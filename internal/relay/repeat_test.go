@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // The first instance answers with fromFirst, and any other with fromOther.

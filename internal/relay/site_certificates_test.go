@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 const secureHost = "shop.example.com"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/relay/proxy"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 const sitePort = 8080

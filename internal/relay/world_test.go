@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/relay/control"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simrelay"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -28,11 +28,12 @@ code=':!docs :(exclude,glob)*.md :!examples/README.md'
 not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh'
 scripts="scripts $not_runners"
 core='tree supervisor'
-cluster="$core placement fsm cluster gossip node internal/node internal/agent internal/decide internal/model internal/test/lab"
+shared='internal/syntax internal/treeinfo internal/wire'
+cluster="$core placement fsm cluster gossip node internal/node internal/agent internal/decide $shared internal/test/lab"
 processes='internal/process internal/base'
-commands='cmd api view internal/cli internal/server internal/status internal/answers internal/remote'
+commands='cmd api view internal/cli internal/server internal/risk fsm/eventcode fsm/brokenlink internal/relay/heldport internal/storage/mirror/status internal/process/usage internal/remote'
 images='internal/network internal/storage internal/leader internal/remote internal/test/imagetest'
-importer='internal/compose internal/model spec'
+importer="internal/compose internal/importer $shared spec"
 mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
 	internal/decide/mirror* internal/decide/volume*'
 
@@ -64,7 +65,7 @@ when='has_turn 1' suite explore-level-1 3 '' "$core internal/test/explore" go_ru
 chaos_paths="$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml"
 suite chaos-scripts/faults 16 "$tools" "$chaos_paths" chaos_faults
 suite chaos-scripts/random 8 "$tools" "$chaos_paths" chaos_random
-suite test-cgroup 2 "$uml $containers procps python3" "$processes internal/node internal/agent internal/status/usage internal/network internal/test/cgrouptest"
+suite test-cgroup 2 "$uml $containers procps python3" "$processes internal/node internal/agent internal/process/usage internal/network internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes internal/node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
 when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug" \
 	go_run ./internal/test/bug/hunt -machines
@@ -72,11 +73,11 @@ suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nod
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster $images internal/relay examples internal/test/cloudtest internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
-	"$images fsm internal/decide internal/model internal/process internal/test/daemontest internal/test/restserver"
+	"$images fsm internal/decide $shared internal/process internal/test/daemontest internal/test/restserver"
 suite test-network 8 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
 	"$cluster $images internal/relay internal/process internal/test/nettest"
 suite verdicts 1 '' 'internal/decide/verdict internal/base/site' scripts/go-test.sh ./internal/decide/verdict -seeds 1000
-suite test-https 7 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict internal/base internal/model internal/status internal/test/httpstest"
+suite test-https 7 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict internal/base $shared internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/base internal/test/sshtest"
 app_row() {
 	suite "test-app/$1" "$2" \

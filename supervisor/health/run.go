@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/childcheck"
+	"github.com/selfware/selfware/supervisor/internal/childcheck"
 )
 
 var (

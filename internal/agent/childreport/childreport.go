@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/view"
 )
 

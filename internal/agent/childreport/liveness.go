@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/agent"
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/supervisor/health"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/process/runner"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 func TestLivenessNotices(t *testing.T) {

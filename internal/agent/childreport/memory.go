@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 // maxLargestChildren is how many children MemoryNotices names.

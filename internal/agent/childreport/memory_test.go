@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 func TestMemoryNotices(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
 )
 
 func TestReasonOfAChildThatWasNeverReadyReachesTheList(t *testing.T) {

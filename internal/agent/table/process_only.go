@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/agent"
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 	"github.com/selfware/selfware/tree"
 )
 

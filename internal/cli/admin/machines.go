@@ -14,7 +14,6 @@ import (
 
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/base/release"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/datadir"
@@ -23,6 +22,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/remote/logins"
 	"github.com/selfware/selfware/internal/remote/machines"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // machinePollInterval is longer than await.PollInterval, because each question starts several processes on a machine.

@@ -21,8 +21,8 @@ import (
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
-	"github.com/selfware/selfware/internal/model/applynote"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

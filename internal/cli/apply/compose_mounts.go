@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/answers/risk"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/spec"
 )
 

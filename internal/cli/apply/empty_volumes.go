@@ -8,9 +8,9 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/treefile"
+	"github.com/selfware/selfware/internal/risk"
 )
 
 // This file finds the volumes that a deploy would serve empty, although another cluster has left backups of them. The leader does

@@ -16,7 +16,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/cli/volumes"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
-	"github.com/selfware/selfware/internal/model/repoaddress"
+	"github.com/selfware/selfware/internal/syntax/repoaddress"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

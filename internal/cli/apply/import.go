@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/compose/composedata"
-	"github.com/selfware/selfware/internal/compose/importer"
+	"github.com/selfware/selfware/internal/importer"
 )
 
 // ImportCommand returns the command import.

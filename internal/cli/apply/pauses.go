@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/childpath"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/treefile"
-	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,13 +10,13 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
-	"github.com/selfware/selfware/internal/model/applynote"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/internal/risk"
+	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -7,9 +7,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/cli/datadir"
 	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // DialCommand is what a client runs through SSH to reach the API of this machine's node. It takes no address, so that a

@@ -15,7 +15,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -23,6 +22,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/remote/logins"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // LoginCommand returns the command login.

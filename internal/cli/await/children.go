@@ -13,7 +13,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/releasedtext"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/dependency"
 	"github.com/selfware/selfware/internal/base/textutil"
@@ -27,6 +26,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/cli/treefile"
+	"github.com/selfware/selfware/internal/remote/releasedtext"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
-	"github.com/selfware/selfware/internal/status/heldport"
+	"github.com/selfware/selfware/internal/relay/heldport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

@@ -9,10 +9,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/base/redact"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
+	"github.com/selfware/selfware/internal/process/redact"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/fields"
+	"github.com/selfware/selfware/internal/treeinfo/fields"
 	"github.com/selfware/selfware/spec"
 )
 

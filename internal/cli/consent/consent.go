@@ -9,9 +9,9 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/view"
 )
 

@@ -16,13 +16,13 @@ import (
 	"golang.org/x/term"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/cli/childpath"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/remote/execclient"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 const (

@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/cli/flags"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/node"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 func initCommand(l launcher) *cli.Command {

@@ -19,7 +19,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/answers/peerversion"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/fileio"
@@ -28,6 +27,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/decide/profiles"
 	"github.com/selfware/selfware/internal/node"
+	"github.com/selfware/selfware/internal/remote/peerversion"
 )
 
 // leaderContactTimeout is how long join keeps trying to reach the leader, which may have just changed.

@@ -18,7 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/datadir"
 	"github.com/selfware/selfware/internal/cli/flags"
-	"github.com/selfware/selfware/internal/status/imagecheck"
+	"github.com/selfware/selfware/internal/remote/imagecheck"
 )
 
 // nodeListTimeout is how long doctor and bundle wait for the list of nodes.

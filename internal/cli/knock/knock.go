@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/answers/peerversion"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/progress"
+	"github.com/selfware/selfware/internal/remote/peerversion"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Newcomer is the node that wants to join.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/internal/base/keys"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/loopback"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // memberAt is a node of a cluster, as far as a newcomer meets it. leader is what it gives out as the

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/logstream"
+	"github.com/selfware/selfware/internal/wire/logstream"
 )
 
 const (

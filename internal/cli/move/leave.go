@@ -11,7 +11,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
@@ -22,6 +21,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/secrets"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/volumes"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/view"
 )
 

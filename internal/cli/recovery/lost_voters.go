@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/answers/peerversion"
 	"github.com/selfware/selfware/internal/node"
+	"github.com/selfware/selfware/internal/remote/peerversion"
 )
 
 // voterTimeout limits how long the other voters have to answer.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/answers/lostnode"
 	"github.com/selfware/selfware/internal/base/colors"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/view/lostnode"
 )
 
 // ShownProblems is how many problems Status prints above its tables.

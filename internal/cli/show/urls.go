@@ -13,8 +13,8 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/status/sitestatus"
 	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // URLs prints a table of URLs, the reasons why certificates are missing, and the settings that are not the default.

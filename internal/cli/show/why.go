@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/answers/releasedtext"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/remote/releasedtext"
 	"github.com/selfware/selfware/tree"
 )
 

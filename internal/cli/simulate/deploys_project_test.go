@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/compose/composedeploy"
-	"github.com/selfware/selfware/internal/compose/importer"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/status/mirror/status"
+	"github.com/selfware/selfware/fsm/mirror/record"
+	"github.com/selfware/selfware/internal/storage/mirror/status"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/decide/profiles"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

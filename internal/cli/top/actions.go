@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

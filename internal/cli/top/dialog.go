@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/view"
 )
 

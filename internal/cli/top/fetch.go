@@ -10,10 +10,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/lostnode"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/view/lostnode"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/base/pty"
+	"github.com/selfware/selfware/internal/process/pty"
 	"github.com/selfware/selfware/internal/test/fakeapi"
 	"github.com/selfware/selfware/view"
 )

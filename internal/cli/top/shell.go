@@ -12,8 +12,8 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/remote/execclient"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 const (

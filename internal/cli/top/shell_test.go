@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/base/execstream"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 func TestInputForARefusedShellIsNotTakenForKeys(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
-	"github.com/selfware/selfware/internal/compose/importer"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -12,8 +12,8 @@ import (
 
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/model/wellknown"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/internal/treeinfo/wellknown"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

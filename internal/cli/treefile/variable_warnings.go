@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/cli/show"
-	"github.com/selfware/selfware/internal/model/expand"
+	"github.com/selfware/selfware/internal/syntax/expand"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -27,8 +27,8 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/node"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // restartTimeout is how long a restarted child, or an upgraded node, may take to run again.

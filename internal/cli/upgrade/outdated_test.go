@@ -12,10 +12,10 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 func TestReplaced(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 	"github.com/selfware/selfware/internal/compose/composecopy"
 	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
-	"github.com/selfware/selfware/internal/compose/importer"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
-	"github.com/selfware/selfware/internal/model/composeenv"
 	"github.com/selfware/selfware/internal/remote/image"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/model/wellknown"
+	"github.com/selfware/selfware/internal/treeinfo/wellknown"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file recognizes the services that are databases or caches, so that they run once and their ports stay closed.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/wellknown"
+	"github.com/selfware/selfware/internal/treeinfo/wellknown"
 	"github.com/selfware/selfware/tree"
 )
 

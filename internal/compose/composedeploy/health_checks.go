@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/remote/image"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
-	"github.com/selfware/selfware/internal/model/wellknown"
+	"github.com/selfware/selfware/internal/treeinfo/wellknown"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/internal/risk"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
 	"github.com/selfware/selfware/tree"
 )
 

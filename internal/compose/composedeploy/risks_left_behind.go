@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/compose/composecopy"
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/view"
 )
 

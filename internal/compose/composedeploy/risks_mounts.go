@@ -5,9 +5,9 @@ import (
 	"path"
 	"slices"
 
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/risk"
 )
 
 // This file lists the mounts that lose at each restart what Compose keeps.

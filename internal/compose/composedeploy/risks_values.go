@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/tree"
 )
 

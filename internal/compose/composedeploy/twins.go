@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/twins"
+	"github.com/selfware/selfware/internal/treeinfo/twins"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/model/composeenv"
-	"github.com/selfware/selfware/internal/model/htpasswd"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
+	"github.com/selfware/selfware/internal/syntax/htpasswd"
 )
 
 // Route leads the requests for one host and path to a service.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/model/composeenv"
+	"github.com/selfware/selfware/internal/syntax/composeenv"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/repostate"
+	"github.com/selfware/selfware/internal/wire/repostate"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -17,9 +17,9 @@ import (
 	"golang.zx2c4.com/wireguard/wgctrl"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/network/router"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 const (

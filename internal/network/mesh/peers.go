@@ -13,8 +13,8 @@ import (
 
 	"golang.zx2c4.com/wireguard/wgctrl/wgtypes"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/router"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file configures WireGuard's keys and peers, and finds the peers that cannot be reached.

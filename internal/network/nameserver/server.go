@@ -9,7 +9,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // timeToLive is short, in seconds, because the address of an instance changes when it moves.

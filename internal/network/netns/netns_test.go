@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 func TestServicesKeepTheirAddressesWhenHashesCollide(t *testing.T) {

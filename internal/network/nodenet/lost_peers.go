@@ -6,8 +6,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/router"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // noteLostPeers remembers the blocks of the peers that the next configuration of the mesh lacks. The caller holds Network.work.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/router"
+	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/mesh"
 	"github.com/selfware/selfware/internal/network/nftable"
 	"github.com/selfware/selfware/internal/network/router"
 	"github.com/selfware/selfware/internal/network/uplink"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 const (

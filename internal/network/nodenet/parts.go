@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/mesh"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/network/router"
 	"github.com/selfware/selfware/internal/network/uplink"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file creates, takes over, repairs and removes the router with its uplink and its mesh. The caller of each function

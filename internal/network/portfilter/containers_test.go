@@ -13,11 +13,11 @@ import (
 
 	"github.com/google/nftables"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/network/nftable"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // addContainer connects a new namespace to an interface of a host, which masquerades it as Docker does. The container sends with

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/network/nftable"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 // patience is how long a start waits for the kernel, how soon a failed change is tried again, and how long an empty table

@@ -11,8 +11,8 @@ import (
 	"github.com/google/nftables/expr"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nftable"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // The sets of the table, and the types of their keys.

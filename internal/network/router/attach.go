@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file connects the network namespace of a container to the router.

@@ -14,8 +14,8 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // The names of the router's interfaces that other packages create.

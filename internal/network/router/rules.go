@@ -12,7 +12,7 @@ import (
 	"github.com/google/nftables/expr"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file has the router's rules. Each has a comment with the same rule as the nft command writes it. A router outlives

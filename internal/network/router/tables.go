@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/nftables"
 	nlsocket "github.com/mdlayher/netlink"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"

@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // Port is a port number on the network "tcp" or "udp".

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/uplink"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 func TestDockerUser(t *testing.T) {

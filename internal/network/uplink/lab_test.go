@@ -15,11 +15,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/uplink"
 	"github.com/selfware/selfware/internal/process/keeper"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // The main thread must stay in the machine's namespace, and a keeper runs on it.

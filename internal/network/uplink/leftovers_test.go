@@ -16,11 +16,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/deploy"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/uplink"
 	"github.com/selfware/selfware/internal/process/keeper"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // maybeRunNode makes the test binary serve as a keeper, and as an agent that creates an uplink and never removes it.

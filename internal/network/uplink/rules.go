@@ -12,9 +12,9 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nftable"
 	"github.com/selfware/selfware/internal/network/portfilter"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 type rule = nftable.Rule

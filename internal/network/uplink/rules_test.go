@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 func TestFixedAddressLeadsToTheMachine(t *testing.T) {

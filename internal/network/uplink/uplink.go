@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/nftables"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nftable"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // RouterInterface is the name of the router's end.

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/uplink"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // TestCreateAndRemove: the router reaches what the machine reaches, nobody else gains anything, and nothing is left.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // Owner is a user of a container, with the ids that the machine sees.

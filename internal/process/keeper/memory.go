@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/memlock"
+	"github.com/selfware/selfware/internal/process/memlock"
 )
 
 // The keeper must kill exclusive children in time even if the disk with its binary, or with swap,

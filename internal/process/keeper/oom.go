@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/oomscore"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
+	"github.com/selfware/selfware/internal/process/oomscore"
 )
 
 // detectOOMKill returns the details if a child was killed for lack of memory, and otherwise nil. It

@@ -16,10 +16,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/cgroupfs"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/network/netns"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // idPrefix begins the id of each bundle. The id is also the name of a cgroup. Those names are numbers, and the numbers

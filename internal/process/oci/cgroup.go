@@ -4,7 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/selfware/selfware/internal/base/cgroupfs"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/opencontainers/runtime-spec/specs-go"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/cgroupfs"
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // Process is a program that runs inside a container.

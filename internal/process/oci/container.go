@@ -1,6 +1,6 @@
 package oci
 
-import "github.com/selfware/selfware/internal/model/netmap"
+import "github.com/selfware/selfware/internal/wire/netmap"
 
 // Container says how a program runs from an image. A value is never modified once it is shared. The keeper stores it
 // for the next agent, so the field names must not change.

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // maxAccountFileSize limits /etc/passwd and /etc/group of an image.

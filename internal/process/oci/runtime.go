@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/base/cgroupfs"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 )
 
 // FindRuntime returns the path of crun or runc, or an error that says why this node cannot run containers.

@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/firstcontent"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // createScratchFolders prepares the container's scratch folders and scratch files, and returns the mounts that they need.

@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file mounts the scratch folders that are in memory. The node does that itself, because runc 1.1 would replace the mode of a

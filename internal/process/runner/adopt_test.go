@@ -13,11 +13,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // heirs are runners on one keeper, one after the other.

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/execstream"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/wire/execstream"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 func TestInitReapsOrphansAndPassesOnTheStopSignal(t *testing.T) {

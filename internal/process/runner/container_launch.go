@@ -11,11 +11,11 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/envfile"
-	"github.com/selfware/selfware/internal/model/expand"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/oci"
+	"github.com/selfware/selfware/internal/syntax/envfile"
+	"github.com/selfware/selfware/internal/syntax/expand"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file reads what a start needs from an image. It is the counterpart of prepare.go for containers.

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // These tests check that containers stay within the rules of a stock system, on any machine that can run them.

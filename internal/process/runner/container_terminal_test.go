@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 // A runtime sets up its terminals while the command already runs. So each case races with the runtime, and is repeated.

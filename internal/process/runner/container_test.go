@@ -15,16 +15,16 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/execstream"
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/execstream"
+	"github.com/selfware/selfware/internal/wire/layout"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // imageStore is a store with one image, in which all folders are ready.

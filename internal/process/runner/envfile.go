@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/envfile"
+	"github.com/selfware/selfware/internal/syntax/envfile"
 )
 
 // readEnvFile reads a file in the format that docs/reference/programs.md describes. Its errors give the

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/base/execstream"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 func TestSourcesOfVariablesOverrideEachOther(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/process/oci"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 // This file runs the commands of `selfware-node exec`. Such a command is a proc of kindProbe: it has no log, no

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/execstream"
-	"github.com/selfware/selfware/internal/base/pty"
+	"github.com/selfware/selfware/internal/process/pty"
+	"github.com/selfware/selfware/internal/wire/execstream"
 )
 
 // execStreams holds one end of the standard input, output and error of a command, in that order. With a terminal,

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // This file makes a start wait for its shipped files and its volumes, and records which processes use them.

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/supervisor/health"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/base/oomscore"
+	"github.com/selfware/selfware/internal/process/oomscore"
 )
 
 func TestChildWithoutVolumeHasItsOOMScore(t *testing.T) {

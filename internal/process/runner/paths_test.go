@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/envfile"
+	"github.com/selfware/selfware/internal/syntax/envfile"
 	"github.com/selfware/selfware/internal/test/need"
 )
 

@@ -12,7 +12,7 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/expand"
+	"github.com/selfware/selfware/internal/syntax/expand"
 )
 
 // launch is a Spec that is ready for fork and exec. Everything that can be checked has been checked,

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/redact"
+	"github.com/selfware/selfware/internal/process/redact"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"
 )

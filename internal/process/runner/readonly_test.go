@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 func TestRootCannotChangeItsShippedFiles(t *testing.T) {

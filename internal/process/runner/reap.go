@@ -9,9 +9,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/redact"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
+	"github.com/selfware/selfware/internal/process/redact"
 )
 
 // keyFreePollInterval is how often enqueueWhenKeyFree checks whether a killed probe has exited.

@@ -12,11 +12,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/logstream"
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/network/portfilter"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/process/runner/logs"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/logstream"
 )
 
 var (

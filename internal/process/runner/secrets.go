@@ -14,11 +14,11 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/base/redact"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/process/oci"
+	"github.com/selfware/selfware/internal/process/redact"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file gives children their secrets, either as variables or as in-memory files (package keeper/leftover)

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 func TestStartErrorsPointToTheSourceOfShippedFiles(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/process/runner/logs"
+	"github.com/selfware/selfware/internal/wire/claim"
 	"github.com/selfware/selfware/supervisor/health"
 )
 

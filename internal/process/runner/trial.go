@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/cgroupfs"
 	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 	"github.com/selfware/selfware/internal/process/oci"
 )
 

@@ -15,10 +15,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/process/oci"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/layout"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // The image of a trial container (trial.go) has one file, a copy of this binary. A mount would not do, because the file

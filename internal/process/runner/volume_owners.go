@@ -5,9 +5,9 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/oci"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file looks up the users of all writers of a shared volume, from which the store decides who owns it.

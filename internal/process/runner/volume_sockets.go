@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // Instances of one child may all bind the same Unix socket in a shared volume, and each deletes that path when it starts or

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // socketStore keeps sockets like a node's store. Its disk can hang.

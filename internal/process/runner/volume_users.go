@@ -3,8 +3,8 @@ package runner
 import (
 	"fmt"
 
-	"github.com/selfware/selfware/internal/model/claim"
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // Version 0.3 did not record which user a volume had. The owner of the top folder shows that user, unless the user is

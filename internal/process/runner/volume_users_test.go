@@ -4,8 +4,8 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // recordingStore is a fakeStore that knows the user of no volume.

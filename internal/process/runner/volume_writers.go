@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // If several children start on a new shared volume at once, the children with read_only wait until a writer's image has filled

@@ -3,7 +3,7 @@ package runner
 import (
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 func TestReaderOfANewVolumeWaitsForAStartingWriter(t *testing.T) {

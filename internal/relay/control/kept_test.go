@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 func TestOnlyKeptContainersOfLostNodeAreUsed(t *testing.T) {

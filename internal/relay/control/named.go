@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // This file answers queries from the API.

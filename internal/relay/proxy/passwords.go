@@ -15,8 +15,8 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/htpasswd"
 	"github.com/selfware/selfware/internal/relay/share"
+	"github.com/selfware/selfware/internal/syntax/htpasswd"
 )
 
 // This file checks the passwords of basic_auth. bcrypt is slow on purpose, so a correct password is remembered, and all

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Table holds what one relay knows about each worker, by path.

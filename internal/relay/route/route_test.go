@@ -8,8 +8,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/reach"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 func TestStories(t *testing.T) {

@@ -14,11 +14,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

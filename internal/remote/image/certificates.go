@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 
-	"github.com/selfware/selfware/internal/base/download"
+	"github.com/selfware/selfware/internal/remote/download"
 )
 
 const dockerCertificateDir = "/etc/docker/certs.d"

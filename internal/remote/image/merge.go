@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // A layer removes a path with an entry whose name has whiteoutPrefix, and empties a folder with opaqueMarker.

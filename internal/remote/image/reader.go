@@ -16,10 +16,10 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
-	"github.com/selfware/selfware/internal/base/download"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/remote/download"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // Image is an image for one architecture. Reader.ReadBlock returns its content.

@@ -17,7 +17,7 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 
-	"github.com/selfware/selfware/internal/base/download"
+	"github.com/selfware/selfware/internal/remote/download"
 )
 
 // maxRegistryLookups limits the requests for the entries of an index that state no platform, such as nested indexes.

@@ -13,7 +13,7 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
-	"github.com/selfware/selfware/internal/base/download"
+	"github.com/selfware/selfware/internal/remote/download"
 )
 
 // This file requests manifests and indexes from a registry.

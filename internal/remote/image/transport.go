@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // refusalError says why a request was not sent. The text follows "the registry HOST".

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/base/ssh"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // Config returns the configuration of a client that begins with the node that answered last. If the login is saved,

@@ -12,8 +12,8 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // Redeem exchanges a login token for a login, which it does not save. It connects through the machines if there are

@@ -19,9 +19,9 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/textutil/textfile"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 const (

@@ -13,9 +13,9 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/remote/logins"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 const (

@@ -20,7 +20,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/base/release"
-	"github.com/selfware/selfware/internal/base/ssh"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 const (

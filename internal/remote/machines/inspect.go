@@ -11,7 +11,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/keys"
 	"github.com/selfware/selfware/internal/base/release"
-	"github.com/selfware/selfware/internal/base/ssh"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // nodeSettings is the part of a node's node.json that this package needs.

@@ -8,8 +8,8 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/remote/logins"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // Cluster is what a saved login knows about a cluster. Its ID is empty if there is no login.

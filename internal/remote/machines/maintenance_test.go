@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/base/ssh"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 func TestUpgradeContinues(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 const (

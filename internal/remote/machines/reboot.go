@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/base/ssh"
 	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/remote/ssh"
 )
 
 // maxPause is the longest time that pause-node accepts.

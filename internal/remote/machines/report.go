@@ -10,10 +10,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/answers/releasedtext"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/status/imagecheck"
+	"github.com/selfware/selfware/internal/remote/imagecheck"
+	"github.com/selfware/selfware/internal/remote/releasedtext"
 )
 
 // savedRules is the file from which iptables-persistent loads its rules at boot.

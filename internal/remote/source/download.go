@@ -12,8 +12,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/selfware/selfware/internal/base/download"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/remote/download"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/download"
+	"github.com/selfware/selfware/internal/remote/download"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,8 +8,8 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/base/download"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/remote/download"
 	"github.com/selfware/selfware/internal/storage/folder"
 )
 

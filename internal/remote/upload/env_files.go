@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/model/envfile"
-	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/syntax/envfile"
+	"github.com/selfware/selfware/internal/syntax/expand"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

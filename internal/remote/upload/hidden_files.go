@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/expand"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/syntax/expand"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"

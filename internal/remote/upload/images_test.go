@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/storage/fileapi"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // Preview is what an apply would upload for one source.

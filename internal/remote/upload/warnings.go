@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/expand"
 	"github.com/selfware/selfware/internal/remote/image"
 	"github.com/selfware/selfware/internal/remote/source"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/syntax/expand"
 	"github.com/selfware/selfware/tree"
 )
 

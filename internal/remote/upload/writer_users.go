@@ -13,14 +13,14 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/model/volumeuse"
 	"github.com/selfware/selfware/internal/remote/image"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/treeinfo/volumeuse"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/answers/risk"
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/audit"
+	"github.com/selfware/selfware/fsm/audit"
 )
 
 // auditTimeout limits how long an event may delay the request that it is about.

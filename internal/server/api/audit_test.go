@@ -12,10 +12,10 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // routesWithoutEvent has the routes that are no GET and add no event of their own, with the reason.

@@ -5,10 +5,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
-	"github.com/selfware/selfware/internal/model/audit"
-	"github.com/selfware/selfware/internal/model/repostate"
+	"github.com/selfware/selfware/internal/wire/repostate"
 )
 
 // This file has what the runs of backups have in addition to those of jobs.

@@ -16,10 +16,10 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/leader"
-	"github.com/selfware/selfware/internal/model/applynote"
-	"github.com/selfware/selfware/internal/model/plan"
-	"github.com/selfware/selfware/internal/model/repostate"
 	"github.com/selfware/selfware/internal/storage/restic"
+	"github.com/selfware/selfware/internal/wire/applynote"
+	"github.com/selfware/selfware/internal/wire/plan"
+	"github.com/selfware/selfware/internal/wire/repostate"
 	"github.com/selfware/selfware/tree"
 )
 

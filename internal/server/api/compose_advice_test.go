@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -16,11 +16,11 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
-	"github.com/selfware/selfware/internal/compose/importer"
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

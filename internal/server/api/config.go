@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // Config is the configuration of a Server.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 )
 
 // The consumers of a disk belong to all trees, so only the list of problems may show them: it filters them.

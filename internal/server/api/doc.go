@@ -43,7 +43,7 @@
 // Each route names the role that its caller must have. Each node checks the caller before it reserves
 // anything for a request (admit.go). The node that answers decides from the replicated state
 // (rights.go), and restricts a caller with rights for one tree to that tree (scope.go,
-// internal/model/fields). A forwarding node passes on the identity of the caller (caller.go), never
+// internal/treeinfo/fields). A forwarding node passes on the identity of the caller (caller.go), never
 // rights of its own. Streams end when the rights of their caller change. A voter whose replica may be
 // out of date refuses remote callers (rights.go).
 //

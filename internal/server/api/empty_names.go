@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/model/emptyname"
+	"github.com/selfware/selfware/internal/wire/emptyname"
 )
 
 // This file refuses requests with empty names at the node that receives them. A route cannot do that, because its input is

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/envfile"
+	"github.com/selfware/selfware/internal/syntax/envfile"
 	"github.com/selfware/selfware/tree"
 )
 

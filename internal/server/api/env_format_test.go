@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/envfile"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/internal/syntax/envfile"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/status/eventcode"
+	"github.com/selfware/selfware/fsm/eventcode"
 )
 
 const eventBatch = 256 // events written to a stream at once

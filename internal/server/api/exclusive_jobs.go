@@ -6,7 +6,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/wire/applynote"
 )
 
 func TestPlanSaysWhenOutagesBeginToEndRuns(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/wire/execstream"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/base/execstream"
 	"github.com/selfware/selfware/internal/remote/execclient"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/execstream"
 	"github.com/selfware/selfware/tree"
 )
 

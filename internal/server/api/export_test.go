@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/process/usage"
 )
 
 // RecordUsage adds a sample to the history, so that a test need not wait for the next one.

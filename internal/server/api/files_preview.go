@@ -6,10 +6,10 @@ import (
 	"io"
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/store"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // maxPreviews is how many previews of uploads run at once. Each holds two manifests in memory.

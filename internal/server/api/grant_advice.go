@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/server/web"
-	"github.com/selfware/selfware/internal/status/grantterms"
+	"github.com/selfware/selfware/view/grantterms"
 )
 
 // This file writes the refusals that propose an `access add`. Each command keeps the limits of the caller's grant. The

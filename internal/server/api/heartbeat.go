@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/leader/notify"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 // heartbeatPath is the route for the URL of the heartbeat, which is a secret.

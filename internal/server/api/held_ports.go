@@ -5,7 +5,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/status/heldport"
+	"github.com/selfware/selfware/internal/relay/heldport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

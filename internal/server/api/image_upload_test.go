@@ -14,11 +14,11 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // newImageWorld returns a world in which the test can upload images. Its stores must be able to set their owners.

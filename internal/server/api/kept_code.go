@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/answers/risk"
-	"github.com/selfware/selfware/internal/status/revision"
+	"github.com/selfware/selfware/internal/risk"
+	"github.com/selfware/selfware/internal/server/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/base/logstream"
 	"github.com/selfware/selfware/internal/process/runner/logs"
+	"github.com/selfware/selfware/internal/wire/logstream"
 )
 
 // logFormat encodes the answer of GET /v1/logs. Its methods add to buf.

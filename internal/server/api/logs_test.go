@@ -14,9 +14,9 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/base/logstream"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/internal/server/api"
+	"github.com/selfware/selfware/internal/wire/logstream"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/api"
-	"github.com/selfware/selfware/internal/status/usage"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"

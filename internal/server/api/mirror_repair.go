@@ -8,8 +8,8 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/answers/risk"
-	"github.com/selfware/selfware/internal/model/audit"
+	"github.com/selfware/selfware/fsm/audit"
+	"github.com/selfware/selfware/internal/risk"
 )
 
 // This file repairs the file system of a mirrored volume. The request is answered by the volume's home.

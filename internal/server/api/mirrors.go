@@ -8,11 +8,11 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
-	"github.com/selfware/selfware/internal/status/mirror/status"
+	"github.com/selfware/selfware/internal/storage/mirror/status"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/fsm/mirror/record"
 )
 
 // changeMirror commits a change of the mirror of t/data, with the numbers of its current record.

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/netmap"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file shows and changes the range from which containers get their addresses, and the setting for their firewalls.

@@ -24,7 +24,7 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/process/runner/logs"
-	"github.com/selfware/selfware/internal/status/heldport"
+	"github.com/selfware/selfware/internal/relay/heldport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

@@ -21,10 +21,10 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/server/web"
-	"github.com/selfware/selfware/internal/status/usage"
-	"github.com/selfware/selfware/internal/status/usagehistory"
+	"github.com/selfware/selfware/internal/wire/action"
 )
 
 // This file serves the dashboard to browsers, with the same host checks and the same rights as for all

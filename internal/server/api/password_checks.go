@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/htpasswd"
+	"github.com/selfware/selfware/internal/syntax/htpasswd"
 	"github.com/selfware/selfware/tree"
 )
 

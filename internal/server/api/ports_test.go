@@ -13,9 +13,9 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/relay"
-	"github.com/selfware/selfware/internal/status/usage"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/spec"
 )
 

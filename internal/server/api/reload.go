@@ -9,9 +9,9 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
-	"github.com/selfware/selfware/internal/model/audit"
 	"github.com/selfware/selfware/tree"
 )
 

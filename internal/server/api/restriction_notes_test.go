@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/applynote"
+	"github.com/selfware/selfware/internal/wire/applynote"
 )
 
 func TestPasswordsWithoutHTTPSAreNamed(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/status/revision"
+	"github.com/selfware/selfware/internal/server/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"

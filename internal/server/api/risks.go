@@ -5,8 +5,8 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,9 +9,9 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/answers/risk"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/risk"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 )
 

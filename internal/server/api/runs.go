@@ -12,9 +12,9 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/audit"
-	"github.com/selfware/selfware/internal/model/repostate"
-	"github.com/selfware/selfware/internal/model/schedule"
+	"github.com/selfware/selfware/fsm/audit"
+	"github.com/selfware/selfware/internal/syntax/schedule"
+	"github.com/selfware/selfware/internal/wire/repostate"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

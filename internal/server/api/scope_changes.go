@@ -3,7 +3,7 @@ package api
 import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/fields"
+	"github.com/selfware/selfware/internal/treeinfo/fields"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )

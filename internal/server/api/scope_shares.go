@@ -13,8 +13,8 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/answers/risk"
-	"github.com/selfware/selfware/internal/model/fields"
+	"github.com/selfware/selfware/internal/risk"
+	"github.com/selfware/selfware/internal/treeinfo/fields"
 	"github.com/selfware/selfware/tree"
 )
 

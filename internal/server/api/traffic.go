@@ -11,11 +11,11 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/link"
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/relay"
-	"github.com/selfware/selfware/internal/status/sitestatus"
+	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // This file collects what the relays of all nodes have counted and logged about the requests for URLs. None of it is replicated.

@@ -9,10 +9,10 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/model/fields"
-	"github.com/selfware/selfware/internal/status/grantterms"
-	"github.com/selfware/selfware/internal/status/sitestatus"
+	"github.com/selfware/selfware/internal/treeinfo/fields"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view/grantterms"
+	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // This file checks the URLs of a tree file in the ways that the state machine cannot, such as against the rights of the caller.

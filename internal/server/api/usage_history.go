@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/status/usagehistory"
+	"github.com/selfware/selfware/internal/server/usagehistory"
 )
 
 // maxHistoryNodes is how many of the nodes on which a worker has run are asked for its history.

@@ -10,11 +10,11 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/model/action"
-	"github.com/selfware/selfware/internal/model/applynote"
-	"github.com/selfware/selfware/internal/model/audit"
+	"github.com/selfware/selfware/internal/wire/action"
+	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )

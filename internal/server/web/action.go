@@ -13,7 +13,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/paths"
-	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/eventcode"
 	"github.com/selfware/selfware/internal/base/paths"
-	"github.com/selfware/selfware/internal/status/eventcode"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

@@ -3,7 +3,7 @@ package web
 import (
 	"path"
 
-	"github.com/selfware/selfware/internal/model/action"
+	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/supervisor/core"
 )
 

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/answers/lostnode"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/colors"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/view/lostnode"
 )
 
 // problemList is the list of what is wrong, or the part of it that a page is about.

@@ -8,8 +8,8 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/status/usage"
-	"github.com/selfware/selfware/internal/status/usagehistory"
+	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/view"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/status/usagehistory"
+	"github.com/selfware/selfware/internal/server/usagehistory"
 )
 
 func TestChartJoinsNodesAndLeavesGaps(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 )
 
 // mountDisk mounts a file system of 1 MiB and 100 inodes at dir.

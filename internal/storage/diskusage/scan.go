@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/priority"
-	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 )
 
 const (

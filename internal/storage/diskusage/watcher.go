@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 )
 
 // The rest after a scan is a multiple of the time that the scan took. It is shorter if the use of the disk has changed by

@@ -19,7 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 
 	"github.com/selfware/selfware/internal/base/linux"
 )

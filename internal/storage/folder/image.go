@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // MaxImageConfigBytes limits the size of an image's layout.ConfigFile.

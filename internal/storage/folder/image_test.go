@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // The capability cap_net_raw=ep, as an image states it and as it must be on disk.

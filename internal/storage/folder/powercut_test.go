@@ -14,10 +14,10 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/internal/test/seed"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // modelDisk performs a Writer's operations on real files, and tracks which of them a power cut could undo. Syncing a

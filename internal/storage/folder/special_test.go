@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 func TestOnlyAVolumeMayHavePipesAndDevices(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 const (

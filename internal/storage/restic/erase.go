@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file removes the snapshots of erased volumes, with their data.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 func TestErasureCoversOnlyEarlierVolumesOfItsCluster(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/internal/model/repoaddress"
+	"github.com/selfware/selfware/internal/syntax/repoaddress"
 	"github.com/selfware/selfware/tree/message"
 )
 

@@ -11,10 +11,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
-	"github.com/selfware/selfware/internal/model/repostate"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/restserver"
+	"github.com/selfware/selfware/internal/wire/plan"
+	"github.com/selfware/selfware/internal/wire/repostate"
 )
 
 func TestErrorsQuoteTheirReason(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/repoaddress"
+	"github.com/selfware/selfware/internal/syntax/repoaddress"
 )
 
 // This file turns the address and the variables of a repository into a command line and an environment.

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/model/repoaddress"
+	"github.com/selfware/selfware/internal/syntax/repoaddress"
 )
 
 // This file asks an SFTP server whether a folder exists, which restic has no command for.

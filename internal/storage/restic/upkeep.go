@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/repostate"
+	"github.com/selfware/selfware/internal/wire/repostate"
 	"github.com/selfware/selfware/tree"
 )
 

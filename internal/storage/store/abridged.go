@@ -4,8 +4,8 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file lets an upload leave out the hashes that another folder of the tree has; see folder.Manifest.EncodeAbridged.

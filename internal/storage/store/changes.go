@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file leaves out of plans and reports the volumes that the other side knows already. Callers see only whole plans and

@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // baseURL has a host that is never looked up, because the dial function decides where a request goes.

@@ -6,8 +6,8 @@ import (
 	"io"
 	"net/url"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // Upload says what a store still needs of a folder.

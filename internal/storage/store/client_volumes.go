@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/restic"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // ImportVolume sends a tar archive into the incoming transfer with this generation, and returns when the transfer is

@@ -4,8 +4,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/selfware/selfware/internal/model/diskreport"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 )
 
 // ListConsumers returns the folders of the volumes, the shipped files and the images in the store at dir.

@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // AnswerWithoutStore answers for a node whose store does not exist (see Exists), and does not create it. It returns false if

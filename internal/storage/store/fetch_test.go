@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 func TestFetchTakesNoTimeAndOnlyMissingBlocks(t *testing.T) {

@@ -20,9 +20,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/pipenet"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/plan"
 	"github.com/selfware/selfware/tree"
 )
 

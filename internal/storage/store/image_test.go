@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	imagelayout "github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/test/need"
+	imagelayout "github.com/selfware/selfware/internal/wire/layout"
 )
 
 // newImage makes an image whose setuid program "data" has the blocks of newFolder. It also has a file that is the same in

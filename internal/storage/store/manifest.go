@@ -7,8 +7,8 @@ import (
 	"os"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // manifest is a manifest that matches its folder's digest, with its encoded form.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // The requests of one update need the old and the new manifest several times within a few seconds.

@@ -7,9 +7,9 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // TestContentIsStreamed counts all allocations, which is stricter than the peak and does not depend on the collector.

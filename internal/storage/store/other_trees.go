@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file saves the upload of a folder that another tree has, such as the image of production for a staging tree. The answer

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 func (s *Store) servePlan(w http.ResponseWriter, r *http.Request) error {

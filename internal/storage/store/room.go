@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/diskreport"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/diskusage"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/diskreport"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file tells the leader how many revisions must give way to a deploy. Their folders go only after a plan has left them out.

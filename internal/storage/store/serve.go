@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // permissionWait is how long a worker node's request waits for a plan that allows it. The leader sends plans to all

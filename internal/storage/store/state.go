@@ -10,7 +10,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // folderState is what a store knows about a folder that it has, builds or wants. Store.mu guards the fields below gate.

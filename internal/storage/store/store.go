@@ -15,9 +15,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // errStopping ends the requests and tasks of a store whose Run is returning.

@@ -3,9 +3,9 @@ package store
 import (
 	"os"
 
-	imagelayout "github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	imagelayout "github.com/selfware/selfware/internal/wire/layout"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // unownedSuffix ends the name of an image that was written without its owners. A store that is not root keeps and serves

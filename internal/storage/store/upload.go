@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // readUploadManifest returns the folder that a request names, and the manifest in its body.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 func wantMissing(t *testing.T, answer Upload, err error, numbers ...int) {

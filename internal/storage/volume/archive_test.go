@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // archiveOf returns an archive with these entries. Files are filled with random bytes.

@@ -11,10 +11,10 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/plan"
-	"github.com/selfware/selfware/internal/model/repostate"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/restic"
+	"github.com/selfware/selfware/internal/wire/plan"
+	"github.com/selfware/selfware/internal/wire/repostate"
 	"github.com/selfware/selfware/tree"
 )
 

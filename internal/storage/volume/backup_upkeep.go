@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/notice"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file decides which folders of backups a node keeps, and reports those that it lacks.

@@ -3,7 +3,7 @@ package volume
 import (
 	"path/filepath"
 
-	"github.com/selfware/selfware/internal/model/diskreport"
+	"github.com/selfware/selfware/internal/wire/diskreport"
 )
 
 // ListConsumers returns the folders of all copies of volumes in a store, whichever node they belong to.

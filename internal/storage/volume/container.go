@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/firstcontent"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // fillingFolder is where the first content of a volume is built, beside its data.

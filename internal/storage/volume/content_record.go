@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/volumeuse"
+	"github.com/selfware/selfware/internal/treeinfo/volumeuse"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/restic"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file writes a backup as the same kind of archive as a volume.

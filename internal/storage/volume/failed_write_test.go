@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/thindisk"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // useStore restarts a node with an empty store in dir.

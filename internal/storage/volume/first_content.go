@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/firstcontent"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file copies first content into a new volume. As in fill.go, the copies are made beside the data, and no path inside

@@ -12,9 +12,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/firstcontent"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/layout"
 	"github.com/selfware/selfware/tree"
 )
 

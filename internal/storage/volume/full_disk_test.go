@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // runOnFullDisk runs a test with a volume on node a, whose disk has neither a free block nor a free inode.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // archiveTimeout is how long an import waits for its archive to begin.

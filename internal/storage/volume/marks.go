@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file raises the marks of volumes, by which a node notices that a copy was put back to an earlier state.

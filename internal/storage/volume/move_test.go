@@ -12,10 +12,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/seed"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 func TestMoveKeepsEveryKindOfEntry(t *testing.T) {

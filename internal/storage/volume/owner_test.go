@@ -11,9 +11,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/thindisk"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // inside is added to the ids of a container.

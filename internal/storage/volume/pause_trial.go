@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/mirror/drbd"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file lets a backup fail in its first scan if its pause cannot fit, before any data is sent. The trial leaves out

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // plant makes a copy in dir. It gets no stamp if s has no generation.

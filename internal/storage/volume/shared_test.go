@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 const containerRoot, webUser, otherUser = layout.FirstID, layout.FirstID + 33, layout.FirstID + 101

@@ -13,8 +13,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // stallTimeout is how long the source may send nothing, not even a keep-alive.

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/model/plan"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/wire/plan"
 	"github.com/selfware/selfware/tree"
 )
 

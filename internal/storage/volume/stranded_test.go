@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/notice"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // expectStranded returns the folder of the only notice of a node, which must be about a stranded copy with a file.

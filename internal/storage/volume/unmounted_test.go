@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // unmountMirror leaves the home as a reboot leaves the home of a mirror: with an image, and an empty mount point.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // This file has the slow work that nothing waits for: deleting and measuring.

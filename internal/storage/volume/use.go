@@ -4,7 +4,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/model/layout"
-	"github.com/selfware/selfware/internal/model/volumeuse"
+	"github.com/selfware/selfware/internal/treeinfo/volumeuse"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file decides who owns a folder of a shared volume after its first use. A start knows all writers of the current

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/claim"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // testWriter is a child with the ids of a container. Its image has the folder with the owner ofFolder, or else lacks it.

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/cgroupfs"
 	"github.com/selfware/selfware/internal/network/netns"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/oci"
 )

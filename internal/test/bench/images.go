@@ -13,8 +13,8 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/process/oci"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // This file turns builds into container images.

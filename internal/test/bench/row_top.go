@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/pty"
+	"github.com/selfware/selfware/internal/process/pty"
 )
 
 // watchWithTop is the part of row (p) in which `top` shows its first screen while connected to a

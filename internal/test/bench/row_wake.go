@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/layout"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 const (

@@ -44,7 +44,7 @@ func newFields() []patch.Patch {
 		bind(entry[draft]{name: "note", field: "ChildSpec.Note", doc: "For people.", examples: []any{"ask ann"}},
 			textKind(), "", func(d *draft) *string { return &d.spec.Note }),
 `),
-		patch.In("internal/model/link/link.go", "\tVersion string `cbor:\"version\" json:\"version\"`\n",
+		patch.In("internal/wire/link/link.go", "\tVersion string `cbor:\"version\" json:\"version\"`\n",
 			"\tVersion string `cbor:\"version\" json:\"version\"`\n\tRack    string `cbor:\"rack,omitempty\" json:\"rack,omitempty\" "+tag+"`\n"),
 		patch.In("internal/node/node.go", "Profile: string(s.Profile), Version: version,\n", "Profile: string(s.Profile), Version: version, Rack: \"r1\",\n"),
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/guide"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // recipes is a site that runs the Compose project in testdata/recipes.

@@ -13,8 +13,8 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // project has the choices that hold for a whole history. The fields have the values of the words of its step "project".

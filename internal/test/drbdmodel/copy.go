@@ -1,6 +1,6 @@
 package drbdmodel
 
-import "github.com/selfware/selfware/internal/model/mirror/steps"
+import "github.com/selfware/selfware/internal/storage/mirror/steps"
 
 // manyRejections stands for a rejection that is repeated at every attempt.
 const manyRejections = 255

@@ -1,6 +1,6 @@
 package drbdmodel
 
-import "github.com/selfware/selfware/internal/model/mirror/steps"
+import "github.com/selfware/selfware/internal/storage/mirror/steps"
 
 // Rescue does what the guard does to a frozen device: it fails all writes, and marks the copy if that is current.
 func (c *Copy) Rescue() {

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // AppID is the user id and the group id of the user "app" in Tiny.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/wire/layout"
 )
 
 // shop is a laptop and three machines for the project in examples/site.

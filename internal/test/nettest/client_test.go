@@ -15,9 +15,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/netns"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file has the clients of the witness.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // wantClient waits until a client reaches a witness over TCP and UDP, and checks the address that the witness sees.

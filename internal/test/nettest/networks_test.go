@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 const separateNetworks = "networks: {front: {}, back: {internal: true}, data: {internal: true}, alone: {isolated: true}}\n"

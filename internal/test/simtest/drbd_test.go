@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/agent"
 	"github.com/selfware/selfware/internal/leader"
 	"github.com/selfware/selfware/internal/leader/mirror/exchange"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/test/drbdmodel"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 )

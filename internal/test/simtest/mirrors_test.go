@@ -10,7 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/status/mirror/status"
+	"github.com/selfware/selfware/internal/storage/mirror/status"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -23,9 +23,9 @@ import (
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/decide/stoporder"
 	"github.com/selfware/selfware/internal/leader"
-	"github.com/selfware/selfware/internal/model/link"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
+	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/link"
+	"github.com/selfware/selfware/internal/wire/link"
 )
 
 // wire is a session whose messages may arrive twice, the second time late, and which

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/internal/base/ssh"
+	"github.com/selfware/selfware/internal/remote/ssh"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"

@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/base/pty"
-	"github.com/selfware/selfware/internal/base/ssh"
+	"github.com/selfware/selfware/internal/process/pty"
 	"github.com/selfware/selfware/internal/remote/logins"
+	"github.com/selfware/selfware/internal/remote/ssh"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/poll"
 )

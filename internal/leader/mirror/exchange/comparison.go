@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // This file lets the weekly comparisons take turns, so that each node takes part in one at a time.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/fsm/mirror/record"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/spec"
 )

@@ -2,7 +2,7 @@ package exchange
 
 import (
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // This file checks that a mirror can grow. A mirror never shrinks, so it must not outgrow its home, or a standby that protects it.

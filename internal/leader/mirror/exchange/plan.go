@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // planFor returns the plan of a node that has reported these images.

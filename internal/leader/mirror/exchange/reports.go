@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
-	"github.com/selfware/selfware/internal/status/mirror/status"
+	"github.com/selfware/selfware/internal/storage/mirror/status"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 var mountedCopy = steps.Report{Disk: steps.UpToDate, IsMounted: true}

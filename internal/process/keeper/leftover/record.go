@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/cgroupfs"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 )
 
 const (

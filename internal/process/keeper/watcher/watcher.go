@@ -7,8 +7,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/base/memlock"
 	"github.com/selfware/selfware/internal/process/leaseguard"
+	"github.com/selfware/selfware/internal/process/memlock"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // The fencing policies. With the first, a primary device freezes when it loses its peer, and a disk that is attached

@@ -15,8 +15,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/memlock"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/process/memlock"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // This file has the guard, a process that keeps frozen devices from hanging the machine. It runs before a device connects,

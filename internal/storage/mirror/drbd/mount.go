@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // This file ends a freeze that has outlasted the node's lease, and so protects no running program any more. The rescue runs

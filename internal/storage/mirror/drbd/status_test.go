@@ -4,7 +4,7 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 func TestParseStatus(t *testing.T) {

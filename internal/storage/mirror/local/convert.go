@@ -11,10 +11,10 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/internal/storage/volume"
 )

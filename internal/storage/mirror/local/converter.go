@@ -5,10 +5,10 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
 	"github.com/selfware/selfware/internal/storage/folder"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/storage/volume"
 )
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/netip"
 
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/storage/mirror/drbd"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/storage/mirror/tunnel"
 )
 

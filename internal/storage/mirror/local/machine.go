@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/mirror/record"
 	"github.com/selfware/selfware/internal/storage/mirror/drbd"
 	"github.com/selfware/selfware/internal/storage/mirror/tunnel"
 	"github.com/selfware/selfware/internal/storage/store/host"

@@ -14,10 +14,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
 	"github.com/selfware/selfware/internal/storage/mirror/drbd"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/storage/mirror/tunnel"
 	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/test/drbdmodel"

@@ -10,8 +10,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/mirror/record"
 	"github.com/selfware/selfware/internal/network/uplink"
 	"github.com/selfware/selfware/internal/storage/mirror/tunnel"
 )

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
-	"github.com/selfware/selfware/internal/model/notice"
 	"github.com/selfware/selfware/internal/storage/mirror/drbd"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/mirror/steps"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 func TestNoticesAboutTheFileSystem(t *testing.T) {

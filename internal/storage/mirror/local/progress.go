@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/fsm/mirror/record"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 // This file notices on the home that a catch-up or a move makes no progress. The leader then gives it up.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/mirror/steps"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
 )
 
 func TestStallCountsFromTheLastProgress(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/fsm/mirror/record"
 )
 
 func TestStandbyWithoutMountPointDoesNotProtect(t *testing.T) {

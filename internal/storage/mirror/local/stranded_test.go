@@ -7,10 +7,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/base/wait"
-	"github.com/selfware/selfware/internal/model/mirror/record"
-	"github.com/selfware/selfware/internal/model/mirror/steps"
-	"github.com/selfware/selfware/internal/model/notice"
+	"github.com/selfware/selfware/internal/storage/mirror/steps"
+	"github.com/selfware/selfware/internal/wire/notice"
 )
 
 func TestImageIsDeletedOnlyAfterItsRelease(t *testing.T) {

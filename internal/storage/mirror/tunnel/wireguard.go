@@ -12,7 +12,7 @@ import (
 	"golang.zx2c4.com/wireguard/wgctrl"
 	"golang.zx2c4.com/wireguard/wgctrl/wgtypes"
 
-	"github.com/selfware/selfware/internal/model/mirror/record"
+	"github.com/selfware/selfware/fsm/mirror/record"
 )
 
 const (

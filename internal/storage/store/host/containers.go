@@ -5,9 +5,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // CheckImages implements claim.Store.

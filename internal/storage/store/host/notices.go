@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/notice"
-	"github.com/selfware/selfware/internal/model/plan"
+	"github.com/selfware/selfware/internal/wire/notice"
+	"github.com/selfware/selfware/internal/wire/plan"
 )
 
 // noticesTimeout is how long the store may take to send its notices.

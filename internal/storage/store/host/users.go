@@ -1,8 +1,8 @@
 package host
 
 import (
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // RecordUser implements claim.Store.

@@ -15,9 +15,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/internal/model/claim"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/volume"
+	"github.com/selfware/selfware/internal/wire/claim"
 )
 
 // This file gives a program without an image writable paths inside its shipped files. The program runs in a work folder,

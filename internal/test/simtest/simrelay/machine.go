@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/model/netmap"
 	"github.com/selfware/selfware/internal/network/nodenet"
 	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
+	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/selfware/selfware/tree"
 )
 
