@@ -1,3 +1,3 @@
-// Package view says what is wrong with a cluster, why, and what to do about it. It is pure, so the
-// terminal, the dashboard and the alerts show the same list, even for a simulated or a past state.
+// Package view has the types in which the API says what is wrong with a cluster, and what an action would do or put at risk.
+// The code that computes them is elsewhere, so that a client does not link it.
 package view

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"slices"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -16,8 +15,6 @@ const (
 	Watch Severity = "watch" // warning: it may become critical
 	Note  Severity = "note"  // info: something is in progress
 )
-
-func (s Severity) rank() int { return slices.Index([]Severity{Act, Watch, Note}, s) }
 
 // Kind names a sort of problem. Alerts match on it, so a name never changes.
 type Kind string

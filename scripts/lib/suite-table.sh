@@ -31,7 +31,7 @@ core='tree supervisor'
 shared='internal/syntax internal/treeinfo internal/wire'
 cluster="$core placement fsm cluster gossip node internal/node internal/agent internal/decide $shared internal/test/lab"
 processes='internal/process internal/base'
-commands='cmd api view internal/cli internal/server internal/risk fsm/eventcode fsm/brokenlink internal/relay/heldport internal/storage/mirror/status internal/process/usage internal/remote'
+commands='cmd api view internal/problems internal/preview fsm/naming fsm/sitestatus internal/cli internal/server internal/risk fsm/eventcode fsm/brokenlink internal/relay/heldport internal/storage/mirror/status internal/process/usage internal/remote'
 images='internal/network internal/storage internal/leader internal/remote internal/test/imagetest'
 importer="internal/compose internal/importer $shared spec"
 mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
@@ -110,8 +110,8 @@ when=$mirrors_changed mirror_row operations 11 'ConversionGrowth|StaleStandby|We
 when=$mirrors_changed mirror_row protection 14 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
-	'api view deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
-suite test-browser 4 'chromium fonts-liberation' 'api view internal/server internal/test/browsertest internal/test/webtest'
+	'api view internal/problems internal/preview fsm/naming fsm/sitestatus deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
+suite test-browser 4 'chromium fonts-liberation' 'api view internal/problems internal/preview fsm/naming fsm/sitestatus internal/server internal/test/browsertest internal/test/webtest'
 suite test-packages 17 "$tools lintian rpm mandoc" "cmd internal/node internal/cli internal/process/keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
 machines_row() {
 	suite "test-machines/$1" "$2" "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git

@@ -3,9 +3,9 @@ package childreport
 import (
 	"time"
 
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/process/usage"
-	"github.com/selfware/selfware/view"
 )
 
 // Report is what a node knows about a running child without measuring it.
@@ -36,8 +36,8 @@ func (r Report) HasText() bool {
 
 // ForView returns what the list of problems needs from the figures of a child. measuredAt is the time of the
 // sample, by the clock of the child's node.
-func ForView(c usage.ChildUsage, measuredAt time.Time) view.ChildReport {
-	r := view.ChildReport{
+func ForView(c usage.ChildUsage, measuredAt time.Time) problems.ChildReport {
+	r := problems.ChildReport{
 		Path: c.Path, Memory: c.Memory, MemoryLimit: c.MemoryLimit, Processes: int64(c.Tasks), ProcessLimit: int64(c.TaskLimit), NotEnforced: c.NotEnforced,
 	}
 	if c.Waiting != "" {

@@ -17,7 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
-	"github.com/selfware/selfware/view/grantterms"
+	"github.com/selfware/selfware/internal/problems/grantterms"
 )
 
 // maxLoginAddresses is how many node addresses a login token contains. There are several because a node

@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/show"
-	"github.com/selfware/selfware/view/grantterms"
+	"github.com/selfware/selfware/internal/problems/grantterms"
 )
 
 // This file keeps `access add` from removing the limits of a grant unnoticed.

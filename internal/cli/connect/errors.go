@@ -19,9 +19,9 @@ import (
 	"github.com/selfware/selfware/internal/cli/datadir"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
+	"github.com/selfware/selfware/internal/problems/grantterms"
 	"github.com/selfware/selfware/internal/remote/logins"
 	"github.com/selfware/selfware/internal/remote/ssh"
-	"github.com/selfware/selfware/view/grantterms"
 )
 
 // explainExpiredLogin returns an error that says how to log in again, if err means that the login

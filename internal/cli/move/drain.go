@@ -22,7 +22,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
-	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/internal/problems"
 )
 
 // DrainCommand returns the command drain.
@@ -319,7 +319,7 @@ func (s drainState) describeWaitForSuspects() string {
 	if len(s.staying) == 0 || len(s.suspects) == 0 {
 		return ""
 	}
-	return show.Clean(s.staying[0].Path) + " fits on no node that answers; " + view.DescribeAwaitedNodes(s.suspects)
+	return show.Clean(s.staying[0].Path) + " fits on no node that answers; " + problems.DescribeAwaitedNodes(s.suspects)
 }
 
 func describeRemaining(ch apitype.ChildStatus) string {

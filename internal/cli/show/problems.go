@@ -8,8 +8,8 @@ import (
 
 	"github.com/selfware/selfware/internal/base/colors"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/view"
-	"github.com/selfware/selfware/view/lostnode"
 )
 
 // ShownProblems is how many problems Status prints above its tables.
@@ -48,11 +48,11 @@ func Problems(w io.Writer, o view.Overview, most int, s Style) {
 
 // groupWorstProblems groups the first most problems, and adds the lost nodes that explain them. So a mild consequence never
 // takes the place of a critical problem.
-func groupWorstProblems(o view.Overview, most int) (groups []lostnode.Group) {
+func groupWorstProblems(o view.Overview, most int) (groups []problems.Group) {
 	isLeftOut := func(p view.Problem) bool {
 		return slices.IndexFunc(o.Problems, func(q view.Problem) bool { return q.ID == p.ID && q.Headline == p.Headline }) >= most
 	}
-	for _, group := range lostnode.GroupProblems(o) {
+	for _, group := range problems.GroupByLostNode(o) {
 		group.Consequences = slices.DeleteFunc(group.Consequences, isLeftOut)
 		if len(group.Consequences) > 0 || !isLeftOut(group.Problem) {
 			groups = append(groups, group)

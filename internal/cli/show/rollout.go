@@ -10,8 +10,8 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/view"
 )
 
 // isRolling reports whether an update is in progress and continues by itself.
@@ -79,7 +79,7 @@ func describeRollout(r *apitype.Rollout, s Style) string {
 	}
 	switch n := len(r.Trying); {
 	case len(r.SuspectNodes) > 0:
-		return textutil.JoinClauses(line, Clean(view.DescribeAwaitedNodes(r.SuspectNodes)), Clean(r.Why))
+		return textutil.JoinClauses(line, Clean(problems.DescribeAwaitedNodes(r.SuspectNodes)), Clean(r.Why))
 	case r.Migration != "":
 		line += ", waiting for the running migration " + Clean(r.Migration)
 	case r.MemoryWaits > 0:

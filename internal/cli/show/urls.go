@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm/sitestatus"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/view"
-	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // URLs prints a table of URLs, the reasons why certificates are missing, and the settings that are not the default.

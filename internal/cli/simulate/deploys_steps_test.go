@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/view"
 )
@@ -183,10 +184,10 @@ func (h *history) takeNodeAway(how, role string) {
 // followAdvice carries out the first action that the list of problems offers for the update.
 func (h *history) followAdvice() {
 	machine, now, reports := (&Live{w: h.world}).State()
-	var problems []view.Problem
-	machine.View(func(v fsm.View) { problems = view.Problems(v, reports, now) })
+	var listed []view.Problem
+	machine.View(func(v fsm.View) { listed = problems.List(v, reports, now) })
 	rollout, _ := h.readTree().Rollout()
-	for _, problem := range problems {
+	for _, problem := range listed {
 		i := slices.IndexFunc(problem.Remedies, func(r view.Remedy) bool { return r.Action != "" })
 		isHeldUp := problem.Kind == view.UpdateHalted || problem.Kind == view.Updating && rollout.Migration != ""
 		if !isHeldUp || i < 0 {

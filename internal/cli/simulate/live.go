@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/view"
+	"github.com/selfware/selfware/internal/problems"
 )
 
 // Live is a simulation that runs as far as its caller says, even beyond Config.For, and accepts commands
@@ -30,7 +30,7 @@ func (l *Live) RunUntil(at time.Duration) {
 }
 
 // State returns the state, the cluster time, and what the leader or a voter would report.
-func (l *Live) State() (m *fsm.Machine, now time.Duration, r view.Reports) {
+func (l *Live) State() (m *fsm.Machine, now time.Duration, r problems.Reports) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	w := l.w

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -325,16 +326,16 @@ func (d defect) isExplainedBy(p view.Problem) bool {
 }
 
 // listProblems returns the list as the leader would compute it, with what the nodes report about closed ports.
-func (s *scene) listProblems() (problems []view.Problem) {
+func (s *scene) listProblems() (listed []view.Problem) {
 	machine, now, reports := (&Live{w: s.world}).State()
-	reports.Nodes = make(map[string]view.NodeReport)
+	reports.Nodes = make(map[string]problems.NodeReport)
 	for _, p := range s.programs {
 		if p.portClosed && !reports.Silent[p.host.id] {
-			reports.Nodes[p.host.id] = view.NodeReport{Children: []view.ChildReport{{Path: p.path, ClosedPort: "http", NotReadyFor: s.now - s.portClosedAt}}}
+			reports.Nodes[p.host.id] = problems.NodeReport{Children: []problems.ChildReport{{Path: p.path, ClosedPort: "http", NotReadyFor: s.now - s.portClosedAt}}}
 		}
 	}
-	machine.View(func(v fsm.View) { problems = view.Problems(v, reports, now) })
-	return problems
+	machine.View(func(v fsm.View) { listed = problems.List(v, reports, now) })
+	return listed
 }
 
 func describeProblems(problems []view.Problem) string {

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/server/downtime"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -104,7 +105,7 @@ func TestPauseRaisesNoAlert(t *testing.T) {
 			m.View(func(v fsm.View) {
 				standIn, _ := v.Tree("shop").Child("shop/a/2")
 				hadStandIn = hadStandIn || standIn.StandIn
-				for _, p := range view.Problems(v, reports, now) {
+				for _, p := range problems.List(v, reports, now) {
 					isOver := at > faultTime+pause+time.Second
 					if isOver || p.Severity == view.Act || p.PostAfter > 0 && p.PostAfter <= 2*pause || p.Node != "n2" || p.Path != "" {
 						t.Fatalf("the stand-in %s, at %v: %+v", name, at, p)

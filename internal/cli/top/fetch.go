@@ -12,8 +12,8 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/view"
-	"github.com/selfware/selfware/view/lostnode"
 )
 
 const (
@@ -74,7 +74,7 @@ func fetchContent(ctx context.Context, cl *client.Client, q query, oldEvents []a
 	if o, err = cl.Problems(ctx); err != nil {
 		return o, c, err
 	}
-	isUncertain := o.Leader == "" || slices.ContainsFunc(o.Problems, lostnode.IsLoss)
+	isUncertain := o.Leader == "" || slices.ContainsFunc(o.Problems, problems.IsNodeLoss)
 	if q.nodes || isUncertain {
 		c.nodeList, err = cl.Nodes(ctx)
 	}

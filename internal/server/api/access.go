@@ -16,7 +16,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
-	"github.com/selfware/selfware/view/grantterms"
+	"github.com/selfware/selfware/internal/problems/grantterms"
 )
 
 // Lifetimes of invitations and logins.

@@ -12,8 +12,8 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/problems/grantterms"
 	"github.com/selfware/selfware/internal/server/web"
-	"github.com/selfware/selfware/view/grantterms"
 )
 
 // This file writes the refusals that propose an `access add`. Each command keeps the limits of the caller's grant. The

@@ -4,18 +4,18 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/naming"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
-	"github.com/selfware/selfware/view"
 )
 
 // nodeNames maps node ids to names. For a caller with rights for one tree, it also hides the paths of other trees.
-type nodeNames view.Names
+type nodeNames naming.Names
 
-func nodeNamesOf(v fsm.View) nodeNames { return nodeNames(view.NamesOf(v)) }
+func nodeNamesOf(v fsm.View) nodeNames { return nodeNames(naming.NamesOf(v)) }
 
 // namesFor returns the names for a caller with rights for onlyTree, or for all trees if that is "".
-func namesFor(v fsm.View, onlyTree string) nodeNames { return nodeNames(view.NamesFor(v, onlyTree)) }
+func namesFor(v fsm.View, onlyTree string) nodeNames { return nodeNames(naming.NamesFor(v, onlyTree)) }
 
 // hideOtherPaths returns a sentence as a caller with rights for onlyTree may read it.
 func (s *Server) hideOtherPaths(onlyTree, sentence string) string {
@@ -29,7 +29,7 @@ func (s *Server) hideOtherPaths(onlyTree, sentence string) string {
 func (in *Asked) hideOtherTrees(names []string) []string {
 	for i, name := range names {
 		if !in.mayShow(name) {
-			names[i] = view.OtherTree
+			names[i] = naming.OtherTree
 		}
 	}
 	return slices.Compact(names)
@@ -49,9 +49,9 @@ func (s *Server) currentNodeNames() (n nodeNames) {
 	return n
 }
 
-func (n nodeNames) nameOf(id string) string { return view.Names(n).Of(id) }
+func (n nodeNames) nameOf(id string) string { return naming.Names(n).Of(id) }
 
-func (n nodeNames) replaceIDs(sentence string) string { return view.Names(n).Text(sentence) }
+func (n nodeNames) replaceIDs(sentence string) string { return naming.Names(n).Text(sentence) }
 
 // inDecision returns a copy of d with node names in place of ids.
 func (n nodeNames) inDecision(d tree.Decision) tree.Decision {

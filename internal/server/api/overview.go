@@ -23,6 +23,8 @@ import (
 	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/preview"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/internal/relay/heldport"
 	"github.com/selfware/selfware/tree"
@@ -112,7 +114,7 @@ func (s *Server) cachedOverview(onlyTree string, usages []apitype.NodeUsage) vie
 			if k != nil { // the last known state may be ahead of the replica
 				now = max(now, v.Clock()+r.Age)
 			}
-			o = view.Summarize(v, r, now)
+			o = problems.Summarize(v, r, now)
 		})
 		c.byTree[onlyTree] = o
 	}
@@ -131,10 +133,10 @@ func (s *Server) ClusterTime() time.Duration {
 }
 
 // collectReports collects what this node knows in addition to the replicated state. It must not be called within a View.
-func (s *Server) collectReports(k *leaderlessState) view.Reports {
+func (s *Server) collectReports(k *leaderlessState) problems.Reports {
 	f := s.gatherFacts()
 	f.leaderless = k
-	var r view.Reports
+	var r problems.Reports
 	s.machineFor(k).View(func(v fsm.View) { r = f.livenessReports(v) })
 	r.NoLeader, r.Undecided, r.Differed = f.leader == "", f.halted, f.differed
 	r.Profile, r.Gossiping = s.cfg.Self.Profile, f.gossiping
@@ -150,10 +152,10 @@ func (s *Server) collectReports(k *leaderlessState) view.Reports {
 	return r
 }
 
-func nodeReports(figures []apitype.NodeUsage) map[string]view.NodeReport {
-	all := make(map[string]view.NodeReport, len(figures))
+func nodeReports(figures []apitype.NodeUsage) map[string]problems.NodeReport {
+	all := make(map[string]problems.NodeReport, len(figures))
 	for _, u := range figures {
-		r := view.NodeReport{
+		r := problems.NodeReport{
 			Pressure: u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault,
 			Disks: u.Disks, Network: u.Network, Notices: u.Notices, Traffic: u.Traffic,
 		}
@@ -179,7 +181,7 @@ func (s *Server) dryRun(ctx context.Context, in *dryRunInput) (*answer[view.Prev
 	return &answer[view.Preview]{s.replicaIndex(), p}, nil
 }
 
-// DryRun is view.DryRun on this node's replica, for a caller with these rights. It copies the whole
+// DryRun is preview.DryRun on this node's replica, for a caller with these rights. It copies the whole
 // state, so only one runs at a time. Its errors are a *Problem.
 func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action) (view.Preview, error) {
 	var asks any = &PathInput{Path: a.Target}
@@ -195,12 +197,12 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	}
 	defer done()
 	machine := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
-	p, err := view.DryRun(machine, a, rights.Tree, s.ClusterTime())
+	p, err := preview.DryRun(machine, a, rights.Tree, s.ClusterTime())
 	if err != nil {
 		return p, s.toProblemFor(rights.Tree, err)
 	}
 	machine.View(func(v fsm.View) {
-		if cmd, err := a.Command(v); err == nil {
+		if cmd, err := preview.Command(v, a); err == nil {
 			p.Risks = listRisks(v, cmd).KeepHarmful().Shorten()
 		}
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/naming"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/relay"
@@ -22,7 +23,6 @@ import (
 	"github.com/selfware/selfware/internal/wire/netmap"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/view"
 )
 
 // Relay is the relay of this node; *control.Controller implements it.
@@ -367,7 +367,7 @@ func findLostPorts(v fsm.View, next *tree.Spec, others map[string]*tree.Spec, ri
 		}
 		cmp.Or(others[name], new(v.Tree(name).Spec())).EachProgram(func(user string, p *tree.Program) {
 			if rights.Tree != "" {
-				user = view.OtherTree
+				user = naming.OtherTree
 			}
 			for _, id := range listPortsLostTo(p, t.Addresses(), after) {
 				lost[id] = slices.Compact(append(lost[id], user))

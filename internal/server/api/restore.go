@@ -10,8 +10,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/problems/grantterms"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/view/grantterms"
 )
 
 // restorePath is the route for a restore whose request body contains secrets.

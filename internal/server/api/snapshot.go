@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/view"
 )
@@ -82,7 +83,7 @@ func (s Stored) Status(context.Context) (apitype.Status, error) {
 // Problems lists what was wrong at the time of the last log entry.
 func (s Stored) Problems(context.Context) (view.Overview, error) {
 	return readStored(s, func(p *stateReader) (view.Overview, error) {
-		return view.Summarize(p.v, view.Reports{}, p.v.Clock()), nil
+		return problems.Summarize(p.v, problems.Reports{}, p.v.Clock()), nil
 	})
 }
 

@@ -14,11 +14,11 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/view"
 )
 
 // maxExplained limits for how many children one answer explains why they wait for a node. Each
@@ -72,9 +72,9 @@ func (s *Server) listGossipingNodes() map[string]bool {
 	return alive
 }
 
-// livenessReports returns what view.Reports.IsSuspect needs.
-func (f *nodeFacts) livenessReports(v fsm.View) view.Reports {
-	r := view.Reports{Leader: f.leader, Silent: make(map[string]bool), Heard: make(map[string]bool)}
+// livenessReports returns what problems.Reports.IsSuspect needs.
+func (f *nodeFacts) livenessReports(v fsm.View) problems.Reports {
+	r := problems.Reports{Leader: f.leader, Silent: make(map[string]bool), Heard: make(map[string]bool)}
 	for id := range f.suspects {
 		r.Silent[id], r.Heard[id] = true, f.leads
 	}
@@ -100,7 +100,7 @@ type stateReader struct {
 	Asked
 	v          fsm.View
 	names      nodeNames
-	reports    view.Reports // see livenessReports
+	reports    problems.Reports // see livenessReports
 	explained  int
 	planned    map[string][]tree.Planned // by path, for the trees that addPlanned has seen
 	volumeList volumestatus.List         // see volumes
@@ -371,7 +371,7 @@ func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 		st.Budget = b
 	}
 	if c.Phase == tree.PhaseFailed || c.Phase == tree.PhaseStopping {
-		why := p.names.replaceIDs(view.StoppedBy(p.v.Tree(tree.TreeName(c.Path)), c.Path))
+		why := p.names.replaceIDs(problems.StoppedBy(p.v.Tree(tree.TreeName(c.Path)), c.Path))
 		st.Reason, st.SupervisorGaveUp = cmp.Or(why, st.Reason), why != ""
 	}
 	st.Reason = textutil.JoinClauses(st.Reason, cmp.Or(p.describeAfterWait(c), p.describeSiblingWait(c)), p.describeUnlockWait(c), p.describeQuarantineWait(c))
@@ -497,7 +497,7 @@ func (p *stateReader) explainChildState(path string) (apitype.Why, error) {
 	}
 	w.HeldUpBy = p.hideOtherTrees(p.v.HeldUpBy(path))
 	_, w.StartOrder = t.AwaitedSibling(path)
-	w.StandIn = p.names.replaceIDs(view.DescribeStandIn(p.v, path))
+	w.StandIn = p.names.replaceIDs(problems.DescribeStandIn(p.v, path))
 	if wait := p.describeVolumeWait(st); wait != "" {
 		w.Waiting = &apitype.Waiting{Why: wait, Refusals: []apitype.Refusal{}}
 	}

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/sitestatus"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // This file collects what the relays of all nodes have counted and logged about the requests for URLs. None of it is replicated.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/sitestatus"
 	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/problems/grantterms"
 	"github.com/selfware/selfware/internal/treeinfo/fields"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/view/grantterms"
-	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // This file checks the URLs of a tree file in the ways that the state machine cannot, such as against the rights of the caller.

@@ -10,9 +10,9 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/audit"
+	"github.com/selfware/selfware/fsm/sitestatus"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/relay"
-	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // This file lists the cluster's URLs, and has the other routes about them.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/naming"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/tree"
@@ -98,7 +99,7 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	}
 	m.Machine.View(func(v fsm.View) {
 		if t := v.Tree(q.Target); t != nil && q.Version > 0 {
-			q.Notice = (&page{names: view.NamesFor(v, who.Rights.Tree), rights: who.Rights}).warnAboutRevision(t, q.Version)
+			q.Notice = (&page{names: naming.NamesFor(v, who.Rights.Tree), rights: who.Rights}).warnAboutRevision(t, q.Version)
 		}
 	})
 	q.Rounds, q.Confirmation = summarizeRounds(q.Preview), view.FormatConfirmation(q.Preview.Risks)

@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -55,7 +56,7 @@ func (p *page) describeWorker(h *head, t *core.Tree, c core.Outline) {
 	if p.isSuspect(p.v.Where()[c.Path]) {
 		h.Lines = append(h.Lines, "Its node is suspect: it does not answer, but is not lost yet.")
 	}
-	if standIn := view.DescribeStandIn(p.v, c.Path); standIn != "" {
+	if standIn := problems.DescribeStandIn(p.v, c.Path); standIn != "" {
 		h.Lines = append(h.Lines, p.capitalizeUnlessName(withFullStop(p.sentenceForViewer(standIn))))
 	}
 	if c.Extra && !c.StandIn {

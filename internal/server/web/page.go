@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/fsm/naming"
 	"github.com/selfware/selfware/internal/base/colors"
 	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/paths"
@@ -35,7 +36,7 @@ type page struct {
 	rendering
 	moment Moment
 	v      fsm.View
-	names  view.Names
+	names  naming.Names
 	list   view.Overview
 	usage  map[string]usage.Sample
 	worst  map[string]shape // by path: the worst problem of it, or below it
@@ -64,7 +65,7 @@ func (f *frame) buildPage(ctx context.Context, m Moment) *rendering {
 		return tree.TreeName(path)
 	})
 	m.Machine.View(func(v fsm.View) {
-		p.v, p.names, p.moment.Now = v, view.NamesFor(v, p.rights.Tree), max(m.Now, v.Clock())
+		p.v, p.names, p.moment.Now = v, naming.NamesFor(v, p.rights.Tree), max(m.Now, v.Clock())
 		p.addBlock("top", p.buildTopLine(kind))
 		switch kind {
 		case "":

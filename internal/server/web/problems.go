@@ -9,9 +9,9 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/colors"
 	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
-	"github.com/selfware/selfware/view/lostnode"
 )
 
 // problemList is the list of what is wrong, or the part of it that a page is about.
@@ -84,7 +84,7 @@ func (card *problem) addNode(q *view.Problem) {
 // all its consequences.
 func (p *page) listProblems(home bool, about func(*view.Problem) bool) problemList {
 	list, merged := problemList{Home: home}, make(map[view.Kind]int)
-	for i, group := range lostnode.GroupProblems(p.list) {
+	for i, group := range problems.GroupByLostNode(p.list) {
 		q := &group.Problem
 		consequences := p.listConsequences(group, home, about)
 		if !about(q) && q.Kind != view.NoQuorum && len(consequences) == 0 {
@@ -106,7 +106,7 @@ func (p *page) listProblems(home bool, about func(*view.Problem) bool) problemLi
 
 // listConsequences returns the cards below a lost node, without the remedies that the node's own card has. So that the trees
 // stay in sight, the home page has the details only for the first consequence of each kind.
-func (p *page) listConsequences(group lostnode.Group, home bool, about func(*view.Problem) bool) (cards []problem) {
+func (p *page) listConsequences(group problems.Group, home bool, about func(*view.Problem) bool) (cards []problem) {
 	hasDetails := make(map[view.Kind]bool)
 	for _, q := range group.Consequences {
 		if !about(&q) && p.path != nodeURL(group.Node) {

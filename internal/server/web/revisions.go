@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/server/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor/core"
@@ -43,7 +44,7 @@ func (p *page) describeUpdate(t *core.Tree) *updateProgress {
 		return nil
 	}
 	u := &updateProgress{Shape: shapeStarting, Done: r.Done, Total: r.Total, Percent: percentOf(float64(r.Done), float64(r.Total))}
-	why := textutil.JoinClauses(p.sentenceForViewer(r.Why), view.DescribeAwaitedNodes(p.moment.Reports.NodesAwaitedByUpdate(p.v, t)))
+	why := textutil.JoinClauses(p.sentenceForViewer(r.Why), problems.DescribeAwaitedNodes(p.moment.Reports.NodesAwaitedByUpdate(p.v, t)))
 	u.Why = p.capitalizeUnlessName(withFullStop(why))
 	target := fmt.Sprint("revision ", t.Version())
 	if r.OnlySecrets {

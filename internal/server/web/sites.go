@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/fsm/sitestatus"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/view"
-	"github.com/selfware/selfware/view/sitestatus"
 )
 
 // This file shows the URLs with their requests, errors, latencies and certificates.

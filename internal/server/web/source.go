@@ -8,6 +8,8 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/preview"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/view"
@@ -39,7 +41,7 @@ type Source interface {
 type Moment struct {
 	Machine *fsm.Machine
 	Now     time.Duration
-	Reports view.Reports
+	Reports problems.Reports
 	// Label, if set, replaces "live" in the top line.
 	Label string
 }
@@ -90,7 +92,7 @@ func (o Offline) Moment() Moment { return o.State() }
 func (o Offline) Overview(_ context.Context, rights access.Rights) (list view.Overview) {
 	m := o.State()
 	m.Reports.Tree = rights.Tree
-	m.Machine.View(func(v fsm.View) { list = view.Summarize(v, m.Reports, m.Now) })
+	m.Machine.View(func(v fsm.View) { list = problems.Summarize(v, m.Reports, m.Now) })
 	return list
 }
 
@@ -124,7 +126,7 @@ func (Offline) Log(context.Context, LogQuery) ([]LogLine, error) {
 // DryRun implements Source.
 func (o Offline) DryRun(_ context.Context, rights access.Rights, a view.Action) (view.Preview, error) {
 	m := o.State()
-	return view.DryRun(m.Machine, a, rights.Tree, m.Now)
+	return preview.DryRun(m.Machine, a, rights.Tree, m.Now)
 }
 
 // Do implements Source.
@@ -133,7 +135,7 @@ func (o Offline) Do(_ context.Context, order Order) (_ string, err error) {
 		return "", errors.New("this state cannot be changed")
 	}
 	var cmd fsm.Command
-	o.State().Machine.View(func(v fsm.View) { cmd, err = order.Command(v) })
+	o.State().Machine.View(func(v fsm.View) { cmd, err = preview.Command(v, order.Action) })
 	if err != nil {
 		return "", err
 	}

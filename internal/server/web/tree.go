@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -111,7 +112,7 @@ func (p *page) pathHead(t *core.Tree, c core.Outline) head {
 
 // isStoppedByItsSupervisor reports whether a child is down only because another child has made their supervisor give up.
 func (p *page) isStoppedByItsSupervisor(st tree.Status) bool {
-	return st.Phase == tree.PhaseFailed && view.StoppedBy(p.v.Tree(tree.TreeName(st.Path)), st.Path) != ""
+	return st.Phase == tree.PhaseFailed && problems.StoppedBy(p.v.Tree(tree.TreeName(st.Path)), st.Path) != ""
 }
 
 func (p *page) shapeOf(st tree.Status) shape {
@@ -253,7 +254,7 @@ func (p *page) childRow(path string, explained *int) childRow {
 		row.CPU, row.Memory = fmt.Sprintf("%.2f", u.CPU), formatMemoryUsage(u)
 	}
 	if c.Phase != tree.PhaseRunning {
-		reason := cmp.Or(view.StoppedBy(p.v.Tree(tree.TreeName(path)), path), c.Reason)
+		reason := cmp.Or(problems.StoppedBy(p.v.Tree(tree.TreeName(path)), path), c.Reason)
 		row.Note = strings.TrimPrefix(p.sentenceForViewer(reason), path+" ")
 	}
 	switch {

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -65,7 +66,7 @@ func (s *sim) unlisted(m *machine) (refs []tree.Ref) {
 	for _, l := range s.procs.Running() {
 		runs[l.Path] = true
 	}
-	r := view.Reports{Leader: m.id, Silent: make(map[string]bool)}
+	r := problems.Reports{Leader: m.id, Silent: make(map[string]bool)}
 	for _, member := range m.p.gossip.Members() {
 		r.Silent[member.NodeID] = member.State != gossip.Alive
 	}
@@ -73,12 +74,12 @@ func (s *sim) unlisted(m *machine) (refs []tree.Ref) {
 		r.Silent[id] = true
 	}
 	m.p.node.Machine().View(func(v fsm.View) {
-		if o := view.Summarize(v, r, now); !isCut(o) {
+		if o := problems.Summarize(v, r, now); !isCut(o) {
 			refs = s.notIn(o, v, runs, v.TreeNames()...)
 			return
 		}
 		for _, r.Tree = range v.TreeNames() { // a large cluster has more problems than one list
-			if o := view.Summarize(v, r, now); !isCut(o) {
+			if o := problems.Summarize(v, r, now); !isCut(o) {
 				refs = append(refs, s.notIn(o, v, runs, r.Tree)...)
 			}
 		}

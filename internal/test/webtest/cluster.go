@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/cli/simulate"
+	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/server/web"
@@ -146,7 +147,7 @@ func (c *Cluster) state() web.Moment {
 	m, now, r := c.live.State()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r.Nodes = map[string]view.NodeReport{c.slow: {DiskP99: 340 * time.Millisecond}}
+	r.Nodes = map[string]problems.NodeReport{c.slow: {DiskP99: 340 * time.Millisecond}}
 	return web.Moment{Machine: m, Now: now, Reports: r}
 }
 
