@@ -1,12 +1,18 @@
 package view
 
 import (
+	"errors"
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/wire/action"
 )
+
+// ErrAction is the error of an Action that makes no sense in any state.
+var ErrAction = errors.New("invalid action")
 
 // Operations lists the valid values of Action.Operation.
 var Operations = action.Names()
@@ -24,11 +30,48 @@ type Action struct {
 	Version   int    `json:"version,omitempty" minimum:"1" doc:"For rollout-revert"`
 	For       string `json:"for,omitempty" maxLength:"32" doc:"For pause-node; 1h if empty"`
 	Instances string `json:"instances,omitempty" doc:"For instances-add and instances-remove: the names, separated by spaces"`
+	// Why is the reason that is recorded when the action is carried out. A dry run does not take it.
+	Why string `json:"-"`
 }
 
 // OnNode reports whether the target is a node.
-func (a Action) OnNode() bool {
-	return strings.HasSuffix(a.Operation, "drain") || strings.HasSuffix(a.Operation, "-node")
+func (a Action) OnNode() bool { return action.Find(a.Operation).OnNode() }
+
+// Check returns an ErrAction if the operation does not exist, or does not take one of the fields that are set.
+func (a Action) Check() error {
+	if !slices.Contains(Operations, a.Operation) {
+		return fmt.Errorf("%w: there is no operation %q", ErrAction, a.Operation)
+	}
+	if field := a.unsupportedField(); field != "" {
+		return fmt.Errorf("%w: %s does not take %q", ErrAction, a.Operation, field)
+	}
+	return nil
+}
+
+// unsupportedField returns the name of a field that is set although the operation does not take it, or
+// "".
+func (a Action) unsupportedField() string {
+	switch op := action.Find(a.Operation); {
+	case a.To != "" && op.Argument != action.To:
+		return "to"
+	case a.Group && !op.TakesGroup:
+		return "group"
+	case a.Rolling && (a.Operation != "restart" || a.Group || a.AtOnce):
+		return "rolling"
+	case a.AtOnce && a.Operation != "restart":
+		return "at_once"
+	case a.Force && a.Operation != "drain":
+		return "force"
+	case a.Size != 0 && op.Argument != action.Size:
+		return "size"
+	case a.Version != 0 && op.Argument != action.Version:
+		return "version"
+	case a.For != "" && op.Argument != action.For:
+		return "for"
+	case a.Instances != "" && op.Argument != action.Instances:
+		return "instances"
+	}
+	return ""
 }
 
 // CommandLine returns the shell command that performs the action.

@@ -2,9 +2,9 @@ package client
 
 import (
 	"context"
-	"net/url"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/view"
 )
 
 // Restart is like Verb for a restart, with all options.
@@ -15,7 +15,7 @@ func (c *Client) Restart(ctx context.Context, ask apitype.Ask) (apitype.Done, er
 // ForceDrain is like Drain, but moves all children at once, and stops those that fit on no other node. It also works on
 // a node that is draining already.
 func (c *Client) ForceDrain(ctx context.Context, node string) (apitype.Done, error) {
-	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", apitype.Drain{Force: true})
+	return c.Perform(ctx, view.Action{Operation: "drain", Target: node, Force: true})
 }
 
 // Rebalance spreads instances that share a node over other nodes. It returns when the moves are planned.

@@ -22,6 +22,9 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 )
 
+// defaultAuthor is the author of a request if Config.By is empty.
+const defaultAuthor = "api"
+
 const (
 	// maxAnswer limits an answer that is read into memory.
 	maxAnswer = 256 << 20
@@ -200,7 +203,7 @@ func (c *Client) setHeader(h http.Header, r request) {
 		h.Set("Authorization", "Bearer "+c.cfg.Credential)
 	}
 	if !r.read {
-		h.Set(apitype.HeaderBy, cmp.Or(r.by, c.cfg.By, "api"))
+		h.Set(apitype.HeaderBy, cmp.Or(r.by, c.cfg.By, defaultAuthor))
 	}
 	if c.key != "" && r.isWrite() && !r.keyless {
 		h.Set(apitype.HeaderKey, c.key)

@@ -23,7 +23,11 @@ func DryRun(m *fsm.Machine, a view.Action, only string, now time.Duration) (view
 	var err error
 	m.View(func(v fsm.View) {
 		names = naming.NamesFor(v, only)
-		if cmd, err = Command(v, a); err == nil && cmd.Needs().Level > v.Level() {
+		cmd, err = Command(v, a)
+		if err == nil && a.OnNode() {
+			_, err = v.Node(a.Target)
+		}
+		if err == nil && cmd.Needs().Level > v.Level() {
 			err = fmt.Errorf("%w: the upgrade of the cluster must be finished first; see `selfware-node upgrade`", tree.ErrRefused)
 		}
 	})

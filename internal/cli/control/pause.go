@@ -2,7 +2,6 @@ package control
 
 import (
 	"context"
-	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/exit"
+	"github.com/selfware/selfware/internal/wire/action"
 )
 
 func whyFlag() cli.Flag {
@@ -51,12 +51,12 @@ func PauseNodeCommand() *cli.Command {
 			"   To extend the pause, run the command again; --for counts from that moment. To keep the\n" +
 			"   children running on other nodes instead, use drain.",
 		Flags: []cli.Flag{
-			&cli.DurationFlag{Name: "for", Value: time.Hour, Usage: "`DURATION` after which the pause ends by itself, at most 168h"},
+			&cli.DurationFlag{Name: "for", Value: action.DefaultFor, Usage: "`DURATION` after which the pause ends by itself, at most 168h"},
 			whyFlag(),
 		},
 		Action: connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			if c.Duration("for") <= 0 {
-				return apitype.Done{}, exit.Usagef("--for %v is not a valid time for a pause; write 30m or 2h", c.Duration("for"))
+				return apitype.Done{}, exit.Usagef("--for %v", action.InvalidForError(c.Duration("for").String()))
 			}
 			return cl.PauseNode(ctx, c.Args().First(), c.Duration("for"), c.String("why"))
 		}),

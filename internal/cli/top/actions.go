@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -106,21 +104,11 @@ func runDialogRequest(ctx context.Context, cfg Config, d dialog) (o actionResult
 	if o.changed {
 		return o
 	}
-	done, err := sendAction(ctx, cfg.Client.Once(d.key).Confirm(d.preview.Risks), d.action, cfg.By+", top", strings.TrimSpace(d.why))
+	d.action.Why = strings.TrimSpace(d.why)
+	done, err := cfg.Client.As(cfg.By+", top").Once(d.key).Confirm(d.preview.Risks).Perform(ctx, d.action)
 	o.err = err
 	if err == nil {
 		o.done = &done
 	}
 	return o
-}
-
-func sendAction(ctx context.Context, cl *client.Client, a view.Action, by, why string) (apitype.Done, error) {
-	r := action.Request{Operation: a.Operation, Target: a.Target, To: a.To, For: a.For, Size: a.Size, Group: a.Group}
-	switch {
-	case action.Find(a.Operation).TakesReason:
-		r.Why = why
-	case why != "":
-		by += ": " + why
-	}
-	return action.Send(ctx, cl.As(by), r)
 }

@@ -62,6 +62,7 @@ type member struct {
 	after   func(fsm.Result) error      // of Submit: it was done
 	verify  func(context.Context) error // of Verify
 	submits int
+	latest  fsm.Command // what Submit received last
 
 	socket string // where the test is root; at addr it only has the role view
 
@@ -320,6 +321,7 @@ func (m *member) Submit(ctx context.Context, cmd fsm.Command) (fsm.Result, error
 	m.mu.Lock()
 	before, after := m.before, m.after
 	m.submits++
+	m.latest = cmd
 	m.mu.Unlock()
 	if before != nil {
 		if err := before(ctx); err != nil {

@@ -1,25 +1,12 @@
 package api
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/tree"
 )
-
-// checkMoveTarget refuses a move that cannot succeed.
-func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (err error) {
-	if verb == "move" {
-		s.cluster.Machine().View(func(v fsm.View) {
-			err = cmp.Or(decide.CheckMove(v, ask.Path, ask.To), checkImageMove(v, ask.Path, ask.To))
-		})
-	}
-	return err
-}
 
 // checkImageMove refuses to move the children at and below path to a node that cannot run one of their images. It leaves an
 // unknown path or node to the move itself.

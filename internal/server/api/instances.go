@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/preview"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -41,7 +42,8 @@ func (s *Server) getInstances(ctx context.Context, in *PathInput) (*answer[apity
 
 func (s *Server) changeInstances(ctx context.Context, in *instancesInput) (*answer[apitype.Done], error) {
 	change := in.Body
-	if err := tree.CheckNames(change.Add, change.Remove); err != nil { // the log need not carry a request that it would refuse
+	cmd, err := preview.NamesCommand(change.Path, change.Add, change.Remove)
+	if err != nil {
 		return nil, err
 	}
 	if change.Purge {
@@ -49,7 +51,6 @@ func (s *Server) changeInstances(ctx context.Context, in *instancesInput) (*answ
 	}
 	present, absent := s.splitByPresence(change.Path, change.Remove)
 	note := s.describeVolumesOfNames(change.Path, change.Remove)
-	cmd := fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: change.Path, Add: change.Add, Remove: change.Remove}}
 	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
 		return textutil.JoinClauses(describeNameChange(change.Path, change.Add, present, absent), note)
 	})

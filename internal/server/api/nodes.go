@@ -4,17 +4,15 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
-
-// defaultNodePause is how long the pause of a node lasts by default.
-const defaultNodePause = time.Hour
 
 type pauseNodeInput struct {
 	Written
@@ -34,22 +32,19 @@ func (s *Server) addPauseNodeRoutes() {
 }
 
 func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[apitype.Done], error) {
-	long := defaultNodePause
-	if in.Body.For != "" {
-		var err error
-		if long, err = time.ParseDuration(in.Body.For); err != nil || long <= 0 {
-			return nil, badRequest("%q is not a valid time for a pause; write 30m or 2h", in.Body.For)
-		}
+	long, err := action.ParseFor(in.Body.For)
+	if err != nil {
+		return nil, badRequest("%v", err)
 	}
-	cmd := fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: s.nodeID(in.Node), For: long, Why: in.Body.Why}}
-	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+	a := view.Action{Operation: "pause-node", Target: in.Node, For: in.Body.For, Why: in.Body.Why}
+	return s.submitAction(ctx, in.Written, a, func(r fsm.Result) string {
 		return fmt.Sprintf("node %s is paused for %v%s", in.Node, long, describeAffectedChildren(r, tree.VerdictPause, "stay with it"))
 	})
 }
 
 func (s *Server) resumeNode(ctx context.Context, in *resumeNodeInput) (*answer[apitype.Done], error) {
-	cmd := fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: s.nodeID(in.Node), Why: in.Body.Why}}
-	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+	a := view.Action{Operation: "resume-node", Target: in.Node, Why: in.Body.Why}
+	return s.submitAction(ctx, in.Written, a, func(r fsm.Result) string {
 		return "node " + in.Node + " is resumed" + describeAffectedChildren(r, tree.VerdictResume, "waited for it or ran on there")
 	})
 }

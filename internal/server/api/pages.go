@@ -24,7 +24,6 @@ import (
 	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/server/web"
-	"github.com/selfware/selfware/internal/wire/action"
 )
 
 // This file serves the dashboard to browsers, with the same host checks and the same rights as for all
@@ -300,12 +299,10 @@ func (s pageSource) Log(ctx context.Context, q web.LogQuery) (lines []web.LogLin
 }
 
 func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
-	request := action.Request{Operation: o.Operation, Target: o.Target, To: o.To, For: o.For, Instances: o.Instances, Size: o.Size, Version: o.Version, Group: o.Group}
-	if action.Find(o.Operation).TakesReason {
-		request.Why = o.Why
-		o.Why = "" // or o.By would record it a second time
+	route, ask, err := apitype.EncodeAction(o.Action)
+	if err != nil {
+		return "", err
 	}
-	route, ask := request.Encode()
 	if o.Confirmation != "" {
 		route += "?" + url.Values{apitype.ParamConfirm: {o.Confirmation}}.Encode()
 	}

@@ -16,10 +16,10 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/preview"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 func newProblem(status int, code, detail string) *apitype.Problem {
@@ -44,7 +44,7 @@ var errorMappings = []struct {
 	{cluster.ErrBusy, http.StatusServiceUnavailable, apitype.CodeBusy, textutil.NothingWasDone + "; retry in a moment"},
 	{spec.ErrTooLarge, http.StatusRequestEntityTooLarge, apitype.CodeTooLarge, "split the tree into smaller ones, or use replicas for children that are alike"},
 	{cluster.ErrTooLarge, http.StatusRequestEntityTooLarge, apitype.CodeTooLarge, "split the tree into smaller ones, or apply fewer trees at once"},
-	{preview.ErrAction, http.StatusBadRequest, apitype.CodeBadRequest, ""},
+	{view.ErrAction, http.StatusBadRequest, apitype.CodeBadRequest, ""},
 	{fsm.ErrUnknownNode, http.StatusNotFound, apitype.CodeNotFound, ""},
 	{fsm.ErrUnknownTree, http.StatusNotFound, apitype.CodeNotFound, ""},
 	{fsm.ErrChanged, http.StatusPreconditionFailed, apitype.CodeConflict, "read it again before you retry"},

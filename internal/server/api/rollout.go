@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // maxListedPaths limits how many children an answer names.
@@ -75,7 +76,10 @@ func (s *Server) addRolloutRoutes() {
 				if err := s.checkRolloutAllowed(ctx, verb, in.Body); err != nil {
 					return nil, err
 				}
-				cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: fsm.VerbRollout + string(verb), Path: in.Body.Path, Version: in.Body.Version}}
+				cmd, err := s.commandFor(view.Action{Operation: fsm.VerbRollout + string(verb), Target: in.Body.Path, Version: in.Body.Version})
+				if err != nil {
+					return nil, err
+				}
 				accepted := "rollout " + string(verb) + " of " + in.Body.Path + " is accepted"
 				if verb == tree.RolloutRevert {
 					return s.submitRollback(ctx, in.Written, cmd, accepted)

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 type scaleInput struct {
@@ -16,8 +17,8 @@ type scaleInput struct {
 }
 
 func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[apitype.Done], error) {
-	cmd := fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: in.Body.Path, Size: in.Body.Size}}
-	return s.submitWithNote(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size), s.scaleNote(in.Body))
+	a := view.Action{Operation: "scale", Target: in.Body.Path, Size: in.Body.Size}
+	return s.submitAction(ctx, in.Written, a, s.describeWithNote(fmt.Sprintf("%s is scaled to %d", a.Target, a.Size), s.scaleNote(in.Body)))
 }
 
 // isScalable reports whether a path has instances whose number scale can change.

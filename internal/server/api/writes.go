@@ -13,10 +13,12 @@ import (
 	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/internal/preview"
 	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
+	"github.com/selfware/selfware/view"
 )
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
@@ -32,7 +34,12 @@ func (s *Server) submitCommand(ctx context.Context, in Written, cmd fsm.Command,
 
 // submitWithNote is like submitCommand, and ends the answer with a note, which may be empty.
 func (s *Server) submitWithNote(ctx context.Context, in Written, cmd fsm.Command, message, note string) (*answer[apitype.Done], error) {
-	return s.submitAndDescribe(ctx, in, cmd, func(r fsm.Result) string { return textutil.JoinClauses(s.describeResult(r, message), note) })
+	return s.submitAndDescribe(ctx, in, cmd, s.describeWithNote(message, note))
+}
+
+// describeWithNote returns a function that describes a result with message, and ends with a note, which may be empty.
+func (s *Server) describeWithNote(message, note string) func(fsm.Result) string {
+	return func(r fsm.Result) string { return textutil.JoinClauses(s.describeResult(r, message), note) }
 }
 
 // recordedAuthor returns the name under which a write is recorded. The node determines it; By is only
@@ -53,6 +60,21 @@ func (s *Server) submitAndDescribe(ctx context.Context, in Written, cmd fsm.Comm
 		return nil, err
 	}
 	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: s.hideOtherPaths(requestInfoOf(ctx).rights.Tree, describe(r))}}, nil
+}
+
+// commandFor returns the command that carries out an action in the current state.
+func (s *Server) commandFor(a view.Action) (cmd fsm.Command, err error) {
+	s.cluster.Machine().View(func(v fsm.View) { cmd, err = preview.Command(v, a) })
+	return cmd, err
+}
+
+// submitAction is like submitAndDescribe, for the command of an action.
+func (s *Server) submitAction(ctx context.Context, in Written, a view.Action, describe func(fsm.Result) string) (*answer[apitype.Done], error) {
+	cmd, err := s.commandFor(a)
+	if err != nil {
+		return nil, err
+	}
+	return s.submitAndDescribe(ctx, in, cmd, describe)
 }
 
 // describeResult describes what a command did. The result of a repeated request has no decisions; those
@@ -218,12 +240,15 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	if err := checkRestartMode(verb, in.Body); err != nil {
 		return nil, err
 	}
-	if err := s.checkMoveTarget(verb, in.Body); err != nil {
+	cmd, err := s.commandFor(view.Action{
+		Operation: verb, Target: in.Body.Path, To: in.Body.To, Why: in.Body.Why, Group: in.Body.Group, Rolling: in.Body.Rolling, AtOnce: in.Body.AtOnce,
+	})
+	if err == nil && verb == "move" {
+		s.cluster.Machine().View(func(v fsm.View) { err = checkImageMove(v, in.Body.Path, in.Body.To) })
+	}
+	if err != nil {
 		return nil, err
 	}
-	cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{
-		Verb: verb, Path: in.Body.Path, To: in.Body.To, Why: in.Body.Why, Group: in.Body.Group, Rolling: in.Body.Rolling, AtOnce: in.Body.AtOnce,
-	}}
 	what := verb + " of " + in.Body.Path + " is accepted"
 	if in.Body.Group {
 		return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string { return s.describeGroupResult(r, what) })
@@ -292,14 +317,14 @@ type drainInput struct {
 }
 
 func (s *Server) drainNode(ctx context.Context, in *drainInput) (*answer[apitype.Done], error) {
-	ref := fsm.NodeRef{ID: s.nodeID(in.Node), On: true, Force: in.Body != nil && in.Body.Force}
+	a := view.Action{Operation: "drain", Target: in.Node, Force: in.Body != nil && in.Body.Force}
 	note := s.volumeNote(func(v fsm.View) string { return describeBackupsOn(v, in.Node) })
-	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeDrain, Node: &ref}, "node "+in.Node+" is draining", note)
+	return s.submitAction(ctx, in.Written, a, s.describeWithNote("node "+in.Node+" is draining", note))
 }
 
 func (s *Server) undrainNode(ctx context.Context, in *nodeInput) (*answer[apitype.Done], error) {
-	cmd := fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: s.nodeID(in.Node)}}
-	return s.submitCommand(ctx, in.Written, cmd, "node "+in.Node+" accepts children again")
+	a := view.Action{Operation: "undrain", Target: in.Node}
+	return s.submitAction(ctx, in.Written, a, s.describeWithNote("node "+in.Node+" accepts children again", ""))
 }
 
 func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[apitype.Done], error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/naming"
 	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -123,7 +124,7 @@ func (q *dialog) addChoices(v fsm.View) {
 	op := action.Find(q.Operation)
 	switch {
 	case op.Argument == action.For:
-		q.For = cmp.Or(q.For, action.DefaultFor)
+		q.For = cmp.Or(q.For, textutil.Duration(action.DefaultFor))
 	case t == nil:
 	case op.Argument == action.Size:
 		if pool, ok := t.Find(q.Target); ok {

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
+	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/view"
 )
 
@@ -64,7 +65,7 @@ type LogLine struct {
 // Order is an action that a viewer has confirmed. It is carried out once for each Key.
 type Order struct {
 	view.Action
-	Key, Why string
+	Key string
 	// Confirmation accepts the risks that the dialog has shown.
 	Confirmation string
 }
@@ -143,15 +144,11 @@ func (o Offline) Do(_ context.Context, order Order) (_ string, err error) {
 	return order.Operation + " of " + order.Target + " is accepted", o.Submit(cmd)
 }
 
-// By returns the text that is recorded as the author of the order. It includes the reason, because most
-// commands have no field for one. name is the name that the caller claims, and may be empty.
+// By returns the text that is recorded as the author of the order. name is the name that the caller claims, and may be empty.
 func (o Order) By(name string) string {
 	by := "dashboard"
 	if name != "" {
 		by = name + ", dashboard"
 	}
-	if o.Why != "" {
-		by += ": " + o.Why
-	}
-	return by
+	return action.Find(o.Operation).Author(by, o.Why)
 }

@@ -1,14 +1,12 @@
 package action
 
 import (
-	"cmp"
-	"context"
-	"encoding/json"
-	"net/url"
+	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 // Operation is a row of the table.
@@ -21,6 +19,17 @@ type Operation struct {
 	TakesGroup bool
 	// TakesReason: the request has a field for a reason. Other operations record it as part of the author.
 	TakesReason bool
+}
+
+// OnNode reports whether the target of the operation is a node.
+func (op Operation) OnNode() bool { return strings.Contains(op.Route, "{node}") }
+
+// Author returns what is recorded as the author of the operation. It includes the reason if the request has no field for it.
+func (op Operation) Author(by, why string) string {
+	if why == "" || op.TakesReason {
+		return by
+	}
+	return by + ": " + why
 }
 
 // The operations that change the names in a named pool.
@@ -62,7 +71,24 @@ const (
 )
 
 // DefaultFor is the value of For if the operator gives none.
-const DefaultFor = "1h"
+const DefaultFor = time.Hour
+
+// ParseFor returns the duration of the pause of a node. An empty text means DefaultFor.
+func ParseFor(text string) (time.Duration, error) {
+	if text == "" {
+		return DefaultFor, nil
+	}
+	duration, err := time.ParseDuration(text)
+	if err != nil || duration <= 0 {
+		return 0, InvalidForError(strconv.Quote(text))
+	}
+	return duration, nil
+}
+
+// InvalidForError returns the error for an invalid value of For. value is how the message shows it.
+func InvalidForError(value string) error {
+	return fmt.Errorf("%s is not a valid time for a pause; write 30m or 2h", value)
+}
 
 // Prompt returns the words with which a terminal asks for the argument, or "" if it does not ask.
 func (a Argument) Prompt() string {
@@ -72,7 +98,7 @@ func (a Argument) Prompt() string {
 	case Size:
 		return "Number of instances: "
 	case For:
-		return "For how long (empty for " + DefaultFor + "): "
+		return "For how long (empty for " + textutil.Duration(DefaultFor) + "): "
 	}
 	return ""
 }
@@ -93,101 +119,4 @@ func Find(name string) Operation {
 		}
 	}
 	return Operation{}
-}
-
-// Request is an operation that an operator has confirmed. Its dry run has checked the arguments.
-type Request struct {
-	Operation, Target string
-	To, For           string
-	Instances         string // names, separated by spaces
-	Size              int
-	Version           int // only Encode uses it
-	Group             bool
-	// Why must be empty unless the operation takes a reason.
-	Why string
-}
-
-// Encode returns the path and the JSON body of the POST request. The body is nil if the route takes none.
-func (r Request) Encode() (path string, body []byte) {
-	op := Find(r.Operation)
-	fields := struct {
-		Path    string   `json:"path,omitempty"`
-		Size    *int     `json:"size,omitempty"`
-		Add     []string `json:"add,omitempty"`
-		Remove  []string `json:"remove,omitempty"`
-		To      string   `json:"to,omitempty"`
-		For     string   `json:"for,omitempty"`
-		Why     string   `json:"why,omitempty"`
-		Version int      `json:"version,omitempty"`
-		Group   bool     `json:"group,omitempty"`
-	}{To: r.To, For: r.For, Why: r.Why, Version: r.Version, Group: r.Group}
-	switch {
-	case op.Argument == Size:
-		fields.Size = &r.Size
-	case op.Name == AddInstances:
-		fields.Add = strings.Fields(r.Instances)
-	case op.Name == RemoveInstances:
-		fields.Remove = strings.Fields(r.Instances)
-	}
-	path = strings.Replace(op.Route, "{node}", url.PathEscape(r.Target), 1)
-	switch {
-	case !strings.Contains(op.Route, "{node}"):
-		fields.Path = r.Target
-	case op.Argument == "" && !op.TakesReason:
-		return path, nil
-	}
-	body, _ = json.Marshal(fields) // a plain struct
-	return path, body
-}
-
-// Client is the part of *client.Client that Send uses. Done is apitype.Done, which this package cannot import.
-type Client[Done any] interface {
-	Verb(ctx context.Context, verb, path, to string) (Done, error)
-	VerbGroup(ctx context.Context, verb, path, to string) (Done, error)
-	Rollout(ctx context.Context, verb tree.RolloutVerb, tree string) (Done, error)
-	Pause(ctx context.Context, path, why string) (Done, error)
-	Resume(ctx context.Context, path, why string) (Done, error)
-	Reset(ctx context.Context, path, why string) (Done, error)
-	Scale(ctx context.Context, path string, size int) (Done, error)
-	AddInstances(ctx context.Context, path string, names ...string) (Done, error)
-	RemoveInstances(ctx context.Context, path string, names ...string) (Done, error)
-	Drain(ctx context.Context, node string) (Done, error)
-	Undrain(ctx context.Context, node string) (Done, error)
-	PauseNode(ctx context.Context, node string, long time.Duration, why string) (Done, error)
-	ResumeNode(ctx context.Context, node, why string) (Done, error)
-}
-
-// Send carries out a request through a client. The client has no method that posts to any route, so an
-// operation with a method of its own needs a case here.
-func Send[Done any](ctx context.Context, cl Client[Done], r Request) (Done, error) {
-	switch r.Operation {
-	case "pause":
-		return cl.Pause(ctx, r.Target, r.Why)
-	case "resume":
-		return cl.Resume(ctx, r.Target, r.Why)
-	case "reset":
-		return cl.Reset(ctx, r.Target, r.Why)
-	case "scale":
-		return cl.Scale(ctx, r.Target, r.Size)
-	case AddInstances:
-		return cl.AddInstances(ctx, r.Target, strings.Fields(r.Instances)...)
-	case RemoveInstances:
-		return cl.RemoveInstances(ctx, r.Target, strings.Fields(r.Instances)...)
-	case "drain":
-		return cl.Drain(ctx, r.Target)
-	case "undrain":
-		return cl.Undrain(ctx, r.Target)
-	case "pause-node":
-		duration, _ := time.ParseDuration(cmp.Or(r.For, DefaultFor)) // the dry run has checked it
-		return cl.PauseNode(ctx, r.Target, duration, r.Why)
-	case "resume-node":
-		return cl.ResumeNode(ctx, r.Target, r.Why)
-	}
-	if verb, ok := strings.CutPrefix(r.Operation, "rollout-"); ok {
-		return cl.Rollout(ctx, tree.RolloutVerb(verb), r.Target)
-	}
-	if r.Group {
-		return cl.VerbGroup(ctx, r.Operation, r.Target, r.To)
-	}
-	return cl.Verb(ctx, r.Operation, r.Target, r.To)
 }
