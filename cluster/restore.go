@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/wire/savedstate"
 )
 
 // restoreTimeout is how long the followers may take to receive a restored state.
@@ -94,7 +95,7 @@ func (n *Node) installRestoredState(l *leader, data []byte, values fsm.Resealed,
 	if err != nil {
 		return err
 	}
-	saved, err := fsm.Describe(state)
+	saved, err := savedstate.Describe(state)
 	if err != nil {
 		return err
 	}

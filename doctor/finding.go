@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Level is the severity of a finding. It uses the same values as the list of problems (package view).
+// Level is the severity of a finding. It uses the same values as the list of problems (view.Severity).
 type Level string
 
 // The levels, from worst to best.

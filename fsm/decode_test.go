@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -38,9 +39,9 @@ func raw(t *testing.T, v any) []byte {
 func TestUnknownEntries(t *testing.T) {
 	h := running(t)
 	entry := func(cmds ...any) any {
-		return map[int]any{1: Schema, 2: 9 * time.Hour, 3: 1, 4: cmds}
+		return map[int]any{1: release.Schema, 2: 9 * time.Hour, 3: 1, 4: cmds}
 	}
-	newer := map[int]any{1: Schema + 1, 2: 1, 3: 1, 4: []any{}}
+	newer := map[int]any{1: release.Schema + 1, 2: 1, 3: 1, 4: []any{}}
 	for what, c := range map[string]struct {
 		entry any
 		want  string
@@ -79,7 +80,7 @@ func TestUnknownEntries(t *testing.T) {
 // where it is made, and where it is applied.
 func TestTooManyInputs(t *testing.T) {
 	h := newHarness(t)
-	many := Entry{Schema: Schema, Commands: []Command{
+	many := Entry{Schema: release.Schema, Commands: []Command{
 		{Type: TypeEvents, Events: make([]tree.ChildEvent, tree.MaxInputs-1)}, initial("c", 1),
 	}}
 	if _, err := h.m.Apply(h.index+1, encoded(t, many)); err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/wire/repostate"
+	"github.com/selfware/selfware/internal/wire/storereport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -38,7 +39,7 @@ type Erasure struct {
 	// Since is the cluster time at which it began.
 	Since time.Duration `cbor:"7,keyasint"`
 	// Pending has the places that are not cleared yet.
-	Pending []ErasurePlace `cbor:"8,keyasint"`
+	Pending []storereport.ErasurePlace `cbor:"8,keyasint"`
 }
 
 // RemovedSnapshot identifies a snapshot by its tags, which outlast a change of its id.
@@ -57,32 +58,13 @@ func (r RemovedSnapshot) Volume() string {
 	return volume
 }
 
-// PlaceKind says what an ErasurePlace holds.
-type PlaceKind string
-
-const (
-	// PlaceLogs is the folder of logs on a node.
-	PlaceLogs PlaceKind = "logs"
-	// PlaceStore is the store of a node, with all its copies of volumes and backups.
-	PlaceStore PlaceKind = "store"
-	// PlaceRepository is a repository of restic.
-	PlaceRepository PlaceKind = "repository"
-)
-
-// ErasurePlace is a place that may have erased data.
-type ErasurePlace struct {
-	Kind PlaceKind `cbor:"1,keyasint"`
-	// ID is the id of a node, or the repostate.Digest of a repository's address.
-	ID string `cbor:"2,keyasint"`
-}
-
 // VolumeCleared is the leader's operation that takes a place off some erasures. With a Why, the place is given up instead.
 const VolumeCleared VolumeOp = "cleared"
 
 // Clearance is the content of VolumeCleared.
 type Clearance struct {
-	Place    ErasurePlace `cbor:"1,keyasint"`
-	Erasures []uint64     `cbor:"2,keyasint"`
+	Place    storereport.ErasurePlace `cbor:"1,keyasint"`
+	Erasures []uint64                 `cbor:"2,keyasint"`
 }
 
 // Tree returns the name of the tree whose data is erased.
@@ -253,12 +235,12 @@ func (s *state) currentEpoch() tree.Epoch { return tree.Stamp{Index: s.index, Po
 // purgeInstances erases all data of some names, which the pool must not have. Their processes may still be stopping.
 func (s *state) purgeInstances(pool string, names []string, epoch tree.Epoch, by string) {
 	d, _ := View{s: s}.FindInstanceData(pool)
-	e := Erasure{Pool: pool, Names: slices.Compact(slices.Sorted(slices.Values(names))), Epoch: epoch, Pending: s.listNodePlaces(PlaceLogs)}
+	e := Erasure{Pool: pool, Names: slices.Compact(slices.Sorted(slices.Values(names))), Epoch: epoch, Pending: s.listNodePlaces(storereport.PlaceLogs)}
 	e.Volumes = d.VolumesOf(pool, names)
 	if len(e.Volumes) > 0 {
-		e.Pending = append(e.Pending, s.listNodePlaces(PlaceStore)...)
+		e.Pending = append(e.Pending, s.listNodePlaces(storereport.PlaceStore)...)
 		for _, digest := range slices.Sorted(slices.Values(d.Repositories)) {
-			e.Pending = append(e.Pending, ErasurePlace{Kind: PlaceRepository, ID: digest})
+			e.Pending = append(e.Pending, storereport.ErasurePlace{Kind: storereport.PlaceRepository, ID: digest})
 		}
 		s.dropRecordsOfVolumes(e.Volumes, by)
 		s.giveUpVolumes(e.Volumes)
@@ -291,7 +273,7 @@ func (s *state) eraseLogsOfInstance(instance, by string) {
 	pool, names := path.Dir(instance), []string{path.Base(instance)}
 	d, _ := View{s: s}.FindInstanceData(pool)
 	s.giveUpVolumes(d.VolumesOf(pool, names))
-	s.beginErasure(Erasure{Pool: pool, Names: names, Epoch: s.currentEpoch(), Pending: s.listNodePlaces(PlaceLogs)}, by)
+	s.beginErasure(Erasure{Pool: pool, Names: names, Epoch: s.currentEpoch(), Pending: s.listNodePlaces(storereport.PlaceLogs)}, by)
 }
 
 // giveUpVolumes marks the last removal of each of some volumes, which must not exist, as IsGivenUp.
@@ -327,15 +309,15 @@ func (s *state) removeSnapshot(snapshot RemovedSnapshot, by string) error {
 	if err := s.checkRoomForErasure(); err != nil {
 		return err
 	}
-	s.beginErasure(Erasure{Snapshot: snapshot, Pending: []ErasurePlace{{Kind: PlaceRepository, ID: snapshot.Repository}}}, by)
+	s.beginErasure(Erasure{Snapshot: snapshot, Pending: []storereport.ErasurePlace{{Kind: storereport.PlaceRepository, ID: snapshot.Repository}}}, by)
 	return nil
 }
 
 // listNodePlaces returns a place for each node that has not left. The state does not know where an instance has ever run.
-func (s *state) listNodePlaces(kind PlaceKind) (places []ErasurePlace) {
+func (s *state) listNodePlaces(kind storereport.PlaceKind) (places []storereport.ErasurePlace) {
 	for _, id := range s.nodeIDs() {
 		if s.nodes[id].State != NodeGone {
-			places = append(places, ErasurePlace{Kind: kind, ID: id})
+			places = append(places, storereport.ErasurePlace{Kind: kind, ID: id})
 		}
 	}
 	return places
@@ -371,7 +353,7 @@ func (s *state) clearPlace(c *Clearance, whyGivenUp string) error {
 	return err
 }
 
-func (s *state) noteClearedPlace(e Erasure, place ErasurePlace, whyGivenUp string) {
+func (s *state) noteClearedPlace(e Erasure, place storereport.ErasurePlace, whyGivenUp string) {
 	if whyGivenUp != "" {
 		s.appendErasureRecord("erasure.skips", e, plainText(message.Clip(whyGivenUp, tree.MaxWhy)))
 	}
@@ -379,7 +361,7 @@ func (s *state) noteClearedPlace(e Erasure, place ErasurePlace, whyGivenUp strin
 		s.appendErasureRecord("erasure.ended", e)
 	}
 	for _, path := range e.Paths() {
-		if place.Kind == PlaceLogs && s.placed.where[path] == place.ID { // a new instance waits for its order
+		if place.Kind == storereport.PlaceLogs && s.placed.where[path] == place.ID { // a new instance waits for its order
 			s.changed[path] = true
 		}
 	}
@@ -389,7 +371,7 @@ func (s *state) noteClearedPlace(e Erasure, place ErasurePlace, whyGivenUp strin
 func (v View) FindLogErasure(instance, nodeID string) (Erasure, bool) {
 	for _, e := range slices.Backward(v.s.volumes.Erasures) {
 		_, hasName := slices.BinarySearch(e.Names, path.Base(instance))
-		if hasName && e.Pool == path.Dir(instance) && slices.Contains(e.Pending, ErasurePlace{Kind: PlaceLogs, ID: nodeID}) {
+		if hasName && e.Pool == path.Dir(instance) && slices.Contains(e.Pending, storereport.ErasurePlace{Kind: storereport.PlaceLogs, ID: nodeID}) {
 			return e, true
 		}
 	}
@@ -419,7 +401,7 @@ func (v View) IsStoppingOn(e Erasure, nodeID string) bool {
 // IsBeingErased reports whether the store of a node has yet to erase its copies of the volume with a name and an ID.
 func (v View) IsBeingErased(name string, id uint64, nodeID string) bool {
 	return slices.ContainsFunc(v.s.volumes.Erasures, func(e Erasure) bool {
-		return e.ErasesVolume(name, id) && slices.Contains(e.Pending, ErasurePlace{Kind: PlaceStore, ID: nodeID})
+		return e.ErasesVolume(name, id) && slices.Contains(e.Pending, storereport.ErasurePlace{Kind: storereport.PlaceStore, ID: nodeID})
 	})
 }
 

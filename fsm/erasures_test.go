@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/selfware/selfware/internal/wire/storereport"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -18,9 +19,9 @@ func (h *harness) erasures() (all []Erasure) {
 	return all
 }
 
-func (h *harness) clearPlace(kind PlaceKind, id string) {
+func (h *harness) clearPlace(kind storereport.PlaceKind, id string) {
 	h.Helper()
-	c := &Clearance{Place: ErasurePlace{Kind: kind, ID: id}}
+	c := &Clearance{Place: storereport.ErasurePlace{Kind: kind, ID: id}}
 	for _, e := range h.erasures() {
 		c.Erasures = append(c.Erasures, e.Number)
 	}
@@ -55,7 +56,7 @@ func TestNewInstanceWaitsUntilItsNodeHasErasedTheLogs(t *testing.T) {
 	if e := h.erasures()[0]; hasOrder() || old.Epoch >= e.Epoch || h.ref(path).Epoch < e.Epoch {
 		t.Fatalf("P45: the orders are %+v during %+v", h.orders("n1"), e)
 	}
-	h.clearPlace(PlaceLogs, "n1")
+	h.clearPlace(storereport.PlaceLogs, "n1")
 	if !hasOrder() || len(h.erasures()) > 0 {
 		t.Errorf("the orders are %+v, and the erasures %+v", h.orders("n1"), h.erasures())
 	}
@@ -100,6 +101,6 @@ func TestLimitOfErasures(t *testing.T) {
 	h.must(slices.Repeat([]Command{purgeNames("earlier")}, maxErasures)...)
 	h.refused(tree.ErrRefused, purgeNames("acme"))
 	h.expectNames("acme")
-	h.clearPlace(PlaceLogs, "n1")
+	h.clearPlace(storereport.PlaceLogs, "n1")
 	h.must(purgeNames("acme"))
 }

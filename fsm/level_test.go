@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -40,7 +41,7 @@ func (h *harness) level() (level int) {
 
 // TestSnapshotOfALevelToCome is refused, with what to do.
 func TestSnapshotOfALevelToCome(t *testing.T) {
-	data, err := encMode.Marshal(snapshot{Schema: Schema + MaxLevel + 1})
+	data, err := encMode.Marshal(snapshot{Schema: release.Schema + MaxLevel + 1})
 	if err != nil {
 		t.Fatal(err)
 	}

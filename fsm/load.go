@@ -6,6 +6,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/supervisor/core"
 )
 
@@ -20,7 +21,7 @@ type snapshotLoader struct {
 func loadSnapshot(r io.Reader) (state, error) {
 	l := snapshotLoader{r: r, otherFields: make(map[uint64]cbor.RawMessage)}
 	if err := l.readAllFields(); err != nil {
-		if schema := 0; decMode.Unmarshal(l.otherFields[keySchema], &schema) == nil && schema > Schema+MaxLevel {
+		if schema := 0; decMode.Unmarshal(l.otherFields[keySchema], &schema) == nil && schema > release.Schema+MaxLevel {
 			return state{}, unknownSchemaError(schema) // a newer schema has fields that this build cannot decode
 		}
 		return state{}, fmt.Errorf("cannot decode a snapshot: %w", err)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/wire/savedstate"
 	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/tree"
 )
@@ -93,12 +94,12 @@ func TestDescribeLeavesOutExpiredAccess(t *testing.T) {
 	old := oldCluster(t)
 	old.must(putGrantCommand(access.Grant{Name: "ci", Hash: access.Hash("ci")}), putGrantCommand(access.Grant{Name: "guest", Hash: access.Hash("guest"), Until: time.Hour}))
 	old.m.s.access.WorkerTokens = []WorkerToken{{Hash: access.Hash("worker"), Until: time.Hour}}
-	if saved, err := Describe(old.snapshot()); err != nil || len(saved.Grants) != 2 || !saved.HasWorkerTokens {
+	if saved, err := savedstate.Describe(old.snapshot()); err != nil || len(saved.Grants) != 2 || !saved.HasWorkerTokens {
 		t.Errorf("before the expiry: %+v, %v", saved, err)
 	}
 	old.index = uint64(2 * time.Hour / time.Second)
 	old.apply(advance())
-	if saved, err := Describe(old.snapshot()); err != nil || len(saved.Grants) != 1 || saved.Grants[0].Name != "ci" || saved.HasWorkerTokens {
+	if saved, err := savedstate.Describe(old.snapshot()); err != nil || len(saved.Grants) != 1 || saved.Grants[0].Name != "ci" || saved.HasWorkerTokens {
 		t.Errorf("after the expiry: %+v, %v", saved, err)
 	}
 }

@@ -1,14 +1,11 @@
 package fsm
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
-	"github.com/fxamacker/cbor/v2"
-
-	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/wire/savedstate"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -80,76 +77,12 @@ func (s *state) adoptForeignTrees(current *state) {
 	s.propagateDependencies(&Entry{})
 }
 
-// Saved describes a snapshot.
-type Saved struct {
-	ClusterID string
-	Level     int
-	// Index and At are the log index and the leader's wall clock when the snapshot was saved.
-	Index uint64
-	At    time.Time
-	Trees []string // by name
-	// Secrets lists the names of the secrets. Recoverable is true if a recovery code can decrypt them.
-	Secrets     []string
-	Recoverable bool
-
-	// Another cluster takes over none of the following.
-
-	// Grants says who had access to the API, without the grants that had expired. Notify says where problems were posted.
-	Grants []access.Grant
-	Notify Notify
-	// HasHeartbeat is true if the cluster sent a heartbeat, and HasWorkerTokens if worker nodes could join it with a token.
-	HasHeartbeat, HasWorkerTokens bool
-	// IsLocked is true if the key to the secrets was kept off all disks.
-	IsLocked bool
-}
-
-// lenientDecMode ignores unknown fields, so it can decode a part of a snapshot.
-var lenientDecMode = must(cbor.DecOptions{MaxArrayElements: 4 << 20, MaxMapPairs: 4 << 20, MaxNestedLevels: 512, UTF8: cbor.UTF8DecodeInvalid}.DecMode())
-
-// Describe summarizes a snapshot. It also works for snapshots of newer versions.
-func Describe(data []byte) (Saved, error) {
-	var snap struct {
-		Schema    uint8         `cbor:"1,keyasint"`
-		ClusterID string        `cbor:"2,keyasint"`
-		Index     uint64        `cbor:"4,keyasint"`
-		Clock     time.Duration `cbor:"5,keyasint"`
-		Wall      int64         `cbor:"6,keyasint"`
-		Trees     []struct {
-			Spec struct {
-				Name string `json:"name"`
-			} `json:"spec"`
-		} `cbor:"8,keyasint"`
-		Access     Access     `cbor:"17,keyasint,omitzero"`
-		Monitoring monitoring `cbor:"25,keyasint,omitzero"`
-		Keys       Keys       `cbor:"18,keyasint,omitzero"`
-		Secrets    []Sealed   `cbor:"19,keyasint,omitempty"`
-	}
-	if err := lenientDecMode.Unmarshal(data, &snap); err != nil {
-		return Saved{}, fmt.Errorf("cannot decode a snapshot: %w", err)
-	}
-	saved := Saved{ClusterID: snap.ClusterID, Level: int(snap.Schema) - Schema, Index: snap.Index, At: time.UnixMilli(snap.Wall)}
-	for _, t := range snap.Trees {
-		saved.Trees = append(saved.Trees, t.Spec.Name)
-	}
-	for _, s := range snap.Secrets {
-		saved.Secrets = append(saved.Secrets, s.Name)
-	}
-	saved.Recoverable = len(snap.Keys.Envelope) > 0
-	saved.Grants = slices.DeleteFunc(snap.Access.Grants, func(g access.Grant) bool { return g.Ended(snap.Clock) })
-	saved.HasWorkerTokens = slices.ContainsFunc(snap.Access.WorkerTokens, func(t WorkerToken) bool { return !t.isExpired(snap.Clock) })
-	saved.Notify, saved.IsLocked = snap.Monitoring.Notify, snap.Keys.Locked
-	saved.HasHeartbeat = snap.Monitoring.Heartbeat.Version != 0
-	return saved, nil
-}
-
 // SavedKeys returns the keys and secrets in a snapshot, still encrypted.
 func SavedKeys(data []byte) (Keys, []Sealed, error) {
-	var snap struct {
+	type part struct {
 		Keys    Keys     `cbor:"18,keyasint,omitzero"`
 		Secrets []Sealed `cbor:"19,keyasint,omitempty"`
 	}
-	if err := lenientDecMode.Unmarshal(data, &snap); err != nil {
-		return Keys{}, nil, fmt.Errorf("cannot decode a snapshot: %w", err)
-	}
-	return snap.Keys, snap.Secrets, nil
+	snap, err := savedstate.DecodePart[part](data)
+	return snap.Keys, snap.Secrets, err
 }

@@ -3,6 +3,7 @@ package fsm
 import (
 	"bytes"
 	"fmt"
+	"reflect"
 	"regexp"
 	"strings"
 	"testing"
@@ -10,6 +11,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/wire/savedstate"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -79,10 +83,10 @@ func TestNewerStateOfAnotherCluster(t *testing.T) {
 	h, there := newHarness(t, "old1"), &harness{failer: t, m: New()}
 	h.must(raiseTo(1))
 	there.must(initial("new", 1))
-	tooNew := fmt.Sprintf("this build knows 1 to %d; run a newer selfware-node", Schema+MaxLevel)
+	tooNew := fmt.Sprintf("this build knows 1 to %d; run a newer selfware-node", release.Schema+MaxLevel)
 	for want, data := range map[string][]byte{
 		"the cluster is at level 0; finish its upgrade first with `selfware-node upgrade --finish`, after which no node can go back to the previous version": h.snapshot(),
-		tooNew: raw(t, map[int]any{1: Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
+		tooNew: raw(t, map[int]any{1: release.Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
 	} {
 		err := untouched(t, there, want, func() error { _, err := there.m.Successor(Resealed{}, "", data, 0, 0); return err })
 		if !strings.HasSuffix(err.Error(), want) {
@@ -204,5 +208,27 @@ func TestSnapshotsOf042555eMove(t *testing.T) {
 	}
 	if found == 0 {
 		t.Error("no log has a snapshot")
+	}
+}
+
+// TestSummaryReadsTheKeysOfTheSnapshot keeps package savedstate, which has its own types, in step with the stored types.
+func TestSummaryReadsTheKeysOfTheSnapshot(t *testing.T) {
+	grants := []access.Grant{{Name: "ann", Role: access.View}}
+	data, err := encMode.Marshal(snapshot{
+		Schema: release.Schema + 3, ClusterID: "c", Index: 7, Clock: time.Minute, Wall: 1000,
+		Access:     Access{Grants: grants, WorkerTokens: []WorkerToken{{Until: time.Hour}}},
+		Keys:       Keys{Envelope: []byte("e"), Locked: true},
+		Secrets:    []Sealed{{Name: "password"}},
+		Monitoring: monitoring{Notify: Notify{Format: "json", Dashboard: "https://ops.test"}, Heartbeat: Sealed{Version: 5}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := savedstate.Summary{
+		ClusterID: "c", Level: 3, Index: 7, At: time.UnixMilli(1000), Secrets: []string{"password"}, Recoverable: true, Grants: grants,
+		Notify: savedstate.Notify{Format: "json", Dashboard: "https://ops.test"}, HasHeartbeat: true, HasWorkerTokens: true, IsLocked: true,
+	}
+	if got, err := savedstate.Describe(data); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }

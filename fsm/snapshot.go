@@ -9,13 +9,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/wire/savedstate"
 	"github.com/selfware/selfware/supervisor/core"
 )
 
 // snapshot is the state as plain data, with everything in a fixed order. The names and numbers of its
 // fields are a stored format.
 type snapshot struct {
-	// Schema is the constant Schema plus the level, so a build that does not know the level reports that
+	// Schema is release.Schema plus the level, so a build that does not know the level reports that
 	// it is too old.
 	Schema     uint8         `cbor:"1,keyasint"`
 	ClusterID  string        `cbor:"2,keyasint"`
@@ -77,7 +79,7 @@ func (s *state) encode() ([]byte, error) { return s.newImage().encodeToBytes() }
 func (s *state) baseSnapshot() *snapshot {
 	lost := s.lastDroppedPos()
 	snap := snapshot{
-		Schema: uint8(Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
+		Schema: uint8(release.Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
 		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil, Sites: s.sites,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
 		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring, Origin: s.origin, Volumes: s.volumes,
@@ -113,8 +115,8 @@ func (m *Machine) RestoreFrom(data io.Reader) error {
 
 func decodeSnapshot(data []byte) (snap snapshot, err error) {
 	if err := decMode.Unmarshal(data, &snap); err != nil {
-		if newer, also := Describe(data); also == nil && newer.Level > MaxLevel {
-			return snap, unknownSchemaError(newer.Level + Schema) // a newer schema has fields that this build cannot decode
+		if newer, also := savedstate.Describe(data); also == nil && newer.Level > MaxLevel {
+			return snap, unknownSchemaError(newer.Level + release.Schema) // a newer schema has fields that this build cannot decode
 		}
 		return snap, fmt.Errorf("cannot decode a snapshot: %w", err)
 	}
@@ -122,7 +124,7 @@ func decodeSnapshot(data []byte) (snap snapshot, err error) {
 }
 
 func unknownSchemaError(schema int) error {
-	return fmt.Errorf("cannot restore a snapshot of schema %d: this build knows %d to %d; run a newer selfware-node", schema, Schema, Schema+MaxLevel)
+	return fmt.Errorf("cannot restore a snapshot of schema %d: this build knows %d to %d; run a newer selfware-node", schema, release.Schema, release.Schema+MaxLevel)
 }
 
 // buildState builds the state from the snapshot. trees are trees of the snapshot that the caller has

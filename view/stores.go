@@ -1,9 +1,8 @@
 package view
 
 import (
-	"github.com/selfware/selfware/internal/decide/volumestatus"
-	"github.com/selfware/selfware/internal/storage/mirror/status"
 	"github.com/selfware/selfware/internal/wire/diskreport"
+	"github.com/selfware/selfware/internal/wire/storereport"
 )
 
 // StoreReport is what the stores of the nodes have reported to the leader, as far as it is a problem.
@@ -21,11 +20,11 @@ type StoreReport struct {
 	// WentBack has the ids of the lost nodes that the leader refuses, because their machines were put back to a snapshot.
 	WentBack []string `json:"went_back,omitempty"`
 	// Mirrors has an entry for each mirrored volume, by its name.
-	Mirrors map[string]status.Advice `json:"mirrors,omitempty"`
+	Mirrors map[string]storereport.Advice `json:"mirrors,omitempty"`
 	// EarlierBackups says what the repositories of new volumes have, by the path of the backup.
-	EarlierBackups map[string]volumestatus.EarlierBackup `json:"earlier_backups,omitempty"`
+	EarlierBackups map[string]storereport.EarlierBackup `json:"earlier_backups,omitempty"`
 	// Erasures says how far the leader has come in each place of the unfinished erasures.
-	Erasures []volumestatus.ErasureProgress `json:"erasures,omitempty"`
+	Erasures []storereport.ErasureProgress `json:"erasures,omitempty"`
 }
 
 // ScarceFiles are shipped files of a current revision that less than a majority of the voters has.

@@ -9,8 +9,9 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/bounded"
+	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/wire/savedstate"
 )
 
 // Restore is the backup of another cluster, together with its secrets, which only the recovery code
@@ -39,7 +40,7 @@ func SealSnapshot(state []byte) []byte {
 	sum := sha256.Sum256(state)
 	out := make([]byte, 0, sealSize+len(state))
 	out = append(out, snapshotMagic...)
-	out = binary.BigEndian.AppendUint32(out, fsm.Schema)
+	out = binary.BigEndian.AppendUint32(out, release.Schema)
 	out = append(out, sum[:]...)
 	return append(out, state...)
 }
@@ -81,8 +82,8 @@ func checkSizeAndHeader(size int64, head []byte) error {
 	if !bytes.HasPrefix(head, []byte(snapshotMagic)) || len(head) < sealSize {
 		return invalidSnapshot("this file was not written by `raft snapshot save`")
 	}
-	if schema := binary.BigEndian.Uint32(head[len(snapshotMagic):]); schema != fsm.Schema {
-		return invalidSnapshot(fmt.Sprintf("it has schema %d, this build reads %d; use the selfware-node that wrote it", schema, fsm.Schema))
+	if schema := binary.BigEndian.Uint32(head[len(snapshotMagic):]); schema != release.Schema {
+		return invalidSnapshot(fmt.Sprintf("it has schema %d, this build reads %d; use the selfware-node that wrote it", schema, release.Schema))
 	}
 	return nil
 }
@@ -100,7 +101,7 @@ func unusableSnapshot(status int, code, reason string) *Problem {
 }
 
 // Saved describes a saved state.
-type Saved = fsm.Saved
+type Saved = savedstate.Summary
 
 // DescribeSnapshot summarizes a state that OpenSnapshot has returned.
-func DescribeSnapshot(state []byte) (Saved, error) { return fsm.Describe(state) }
+func DescribeSnapshot(state []byte) (Saved, error) { return savedstate.Describe(state) }

@@ -57,7 +57,7 @@ func TestDryRunOfEachOperation(t *testing.T) {
 	}
 }
 
-// TestRemediesCanBeTyped: the scripts of package view show them for all kinds of problems.
+// TestRemediesCanBeTyped: the scripts of package problems show them for all kinds of problems.
 func TestRemediesCanBeTyped(t *testing.T) {
 	files, _ := filepath.Glob(filepath.Join(checkout, "internal/problems/testdata/*.txt"))
 	found, command := 0, regexp.MustCompile(`selfware-node [^;)\n]+`)

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/storage/restic"
+	"github.com/selfware/selfware/internal/wire/storereport"
 )
 
 // This file searches the repositories of new volumes for snapshots of earlier volumes with the same names, as after the loss
@@ -40,19 +41,19 @@ type backupSearch struct {
 	secrets      []fsm.Sealed
 	repositoryID string
 	cancel       context.CancelFunc
-	result       atomic.Pointer[volumestatus.EarlierBackup] // nil if the repository has no such snapshot
+	result       atomic.Pointer[storereport.EarlierBackup] // nil if the repository has no such snapshot
 }
 
 // EarlierBackups returns the results of the searches by the paths of their sets, except for those that have ended without
 // finding a snapshot. It does not block, and returns nil on a node that does not lead.
-func (c *Coordinator) EarlierBackups() map[string]volumestatus.EarlierBackup {
+func (c *Coordinator) EarlierBackups() map[string]storereport.EarlierBackup {
 	t := c.current.Load()
 	if t == nil {
 		return nil
 	}
 	t.searches.mu.Lock()
 	defer t.searches.mu.Unlock()
-	results := make(map[string]volumestatus.EarlierBackup)
+	results := make(map[string]storereport.EarlierBackup)
 	for path, search := range t.searches.bySet {
 		if result := search.result.Load(); result != nil {
 			results[path] = *result
@@ -98,7 +99,7 @@ func planSearch(s *volumeState, set fsm.BackupSet) *backupSearch {
 
 // keepOrStartSearch returns current, which may be nil, if nothing has changed. Otherwise it starts wanted.
 func (t *term) keepOrStartSearch(current, wanted *backupSearch) *backupSearch {
-	wanted.result.Store(&volumestatus.EarlierBackup{Volume: wanted.volumes[0].Name})
+	wanted.result.Store(&storereport.EarlierBackup{Volume: wanted.volumes[0].Name})
 	isSameVolume := func(a, b fsm.Volume) bool { return a.Name == b.Name && a.ID == b.ID }
 	if current != nil && current.set.Settings.To == wanted.set.Settings.To && slices.EqualFunc(current.volumes, wanted.volumes, isSameVolume) {
 		if current.set.Settings == wanted.set.Settings && current.repositoryID == wanted.repositoryID && isSameSlice(current.secrets, wanted.secrets) {
@@ -121,7 +122,7 @@ func (t *term) repeatSearch(ctx context.Context, search *backupSearch) {
 		if err == nil {
 			search.result.Store(found)
 		} else if known := search.result.Load(); known != nil && len(known.Candidates) == 0 {
-			search.result.Store(&volumestatus.EarlierBackup{Volume: known.Volume, Fault: err.Error()})
+			search.result.Store(&storereport.EarlierBackup{Volume: known.Volume, Fault: err.Error()})
 		}
 		if search.result.Load() == nil || !wait.Sleep(ctx, delay) {
 			return
@@ -130,7 +131,7 @@ func (t *term) repeatSearch(ctx context.Context, search *backupSearch) {
 }
 
 // findEarlierBackup returns the snapshots of earlier volumes for the first new volume that has any, or nil.
-func (t *term) findEarlierBackup(ctx context.Context, search *backupSearch) (*volumestatus.EarlierBackup, error) {
+func (t *term) findEarlierBackup(ctx context.Context, search *backupSearch) (*storereport.EarlierBackup, error) {
 	select {
 	case t.searches.slots <- struct{}{}:
 		defer func() { <-t.searches.slots }()
@@ -145,22 +146,22 @@ func (t *term) findEarlierBackup(ctx context.Context, search *backupSearch) (*vo
 	for _, volume := range search.volumes {
 		snapshots := slices.DeleteFunc(slices.Concat(backups...), func(s restic.Snapshot) bool { return s.Volume != volume.Name })
 		if candidates := listCandidates(snapshots, t.c.FindOtherVolumes(volume.Name, snapshots)); len(candidates) > 0 {
-			return &volumestatus.EarlierBackup{Volume: volume.Name, Candidates: candidates}, nil
+			return &storereport.EarlierBackup{Volume: volume.Name, Candidates: candidates}, nil
 		}
 	}
 	return nil, err
 }
 
 // listCandidates returns the last snapshot of each earlier volume, in the order of their first snapshots.
-func listCandidates(oldestFirst []restic.Snapshot, others map[string]OtherVolume) (candidates []volumestatus.Candidate) {
+func listCandidates(oldestFirst []restic.Snapshot, others map[string]OtherVolume) (candidates []storereport.Candidate) {
 	var ids []string
-	last := make(map[string]volumestatus.Candidate)
+	last := make(map[string]storereport.Candidate)
 	for _, s := range oldestFirst {
 		if other, isOther := others[s.Identity]; isOther && !other.IsLater && !other.IsGivenUp {
 			if !slices.Contains(ids, other.ID) {
 				ids = append(ids, other.ID)
 			}
-			last[other.ID] = volumestatus.Candidate{Name: s.Name(), At: s.At, Bytes: s.Bytes, Created: other.Created, VolumeID: other.ID}
+			last[other.ID] = storereport.Candidate{Name: s.Name(), At: s.At, Bytes: s.Bytes, Created: other.Created, VolumeID: other.ID}
 		}
 	}
 	for _, id := range ids {

@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/internal/storage/restic"
 	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/wire/plan"
+	"github.com/selfware/selfware/internal/wire/storereport"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -39,12 +40,12 @@ type eraserTable struct {
 
 // eraserKey identifies an eraser. tree is set only for a repository, whose settings belong to a tree.
 type eraserKey struct {
-	fsm.ErasurePlace
+	storereport.ErasurePlace
 	tree string
 }
 
-func eraserKeyOf(e fsm.Erasure, place fsm.ErasurePlace) eraserKey {
-	if place.Kind == fsm.PlaceRepository {
+func eraserKeyOf(e fsm.Erasure, place storereport.ErasurePlace) eraserKey {
+	if place.Kind == storereport.PlaceRepository {
 		return eraserKey{place, e.Tree()}
 	}
 	return eraserKey{ErasurePlace: place}
@@ -56,14 +57,14 @@ type eraser struct {
 	t    *term
 	wake chan struct{} // capacity 1: the erasures have changed
 	// progress is guarded by eraserTable.mu.
-	progress volumestatus.ErasureProgress
+	progress storereport.ErasureProgress
 	// failingSince belongs to the eraser's goroutine.
 	failingSince time.Time
 }
 
 // ErasureProgress says how far the leader has come in each place that is not cleared yet. It returns nil on a node that does
 // not lead, and must not be called in a View.
-func (c *Coordinator) ErasureProgress() (all []volumestatus.ErasureProgress) {
+func (c *Coordinator) ErasureProgress() (all []storereport.ErasureProgress) {
 	if t := c.current.Load(); t != nil {
 		t.erasers.mu.Lock()
 		defer t.erasers.mu.Unlock()
@@ -83,7 +84,7 @@ func (t *term) updateErasers(erasures []fsm.Erasure) {
 			key := eraserKeyOf(e, place)
 			if t.erasers.byPlace[key] == nil {
 				next := &eraser{eraserKey: key, t: t, wake: make(chan struct{}, 1)}
-				next.progress = volumestatus.ErasureProgress{Place: place, Tree: key.tree}
+				next.progress = storereport.ErasureProgress{Place: place, Tree: key.tree}
 				t.erasers.byPlace[key] = next
 				t.wg.Go(next.run)
 			}
@@ -99,7 +100,7 @@ func (e *eraser) run() {
 			return
 		}
 		var hasRepositoryFailed bool
-		if e.Kind == fsm.PlaceRepository {
+		if e.Kind == storereport.PlaceRepository {
 			hasRepositoryFailed = e.clearRepository(pending) != nil
 		} else {
 			e.clearNode(pending)
@@ -128,7 +129,7 @@ func (e *eraser) listPendingOrEnd() (pending []fsm.Erasure) {
 	return pending
 }
 
-func (e *eraser) updateProgress(change func(*volumestatus.ErasureProgress)) {
+func (e *eraser) updateProgress(change func(*storereport.ErasureProgress)) {
 	e.t.erasers.mu.Lock()
 	defer e.t.erasers.mu.Unlock()
 	change(&e.progress)
@@ -177,7 +178,7 @@ func (e *eraser) clearNode(pending []fsm.Erasure) {
 		} else {
 			report.Why, e.failingSince = err.Error(), cmp.Or(e.failingSince, time.Now())
 		}
-		e.updateProgress(func(p *volumestatus.ErasureProgress) {
+		e.updateProgress(func(p *storereport.ErasureProgress) {
 			p.Why, p.IsUnreachable = report.Why, err != nil && time.Since(e.failingSince) >= unreachableAfter
 		})
 		e.submitClearance(report.Done, "")
@@ -189,7 +190,7 @@ func (e *eraser) callNode(pending []fsm.Erasure) (plan.ErasureReport, error) {
 	defer cancel()
 	client := e.t.c.clientFor(e.ID)
 	defer e.t.c.closeClient(client)
-	if e.Kind == fsm.PlaceStore {
+	if e.Kind == storereport.PlaceStore {
 		return client.EraseCopies(ctx, planErasures(pending))
 	}
 	e.t.c.cfg.Cluster.Machine().View(func(v fsm.View) {
@@ -223,7 +224,7 @@ func (e *eraser) planRepositoryPass(pending []fsm.Erasure) (pass repositoryPass)
 		}
 		for _, erasure := range pending {
 			waits := volumestatus.ListErasureWaits(v, erasure, progress)
-			isStore := func(w volumestatus.ErasureWait) bool { return w.Kind == fsm.PlaceStore }
+			isStore := func(w volumestatus.ErasureWait) bool { return w.Kind == storereport.PlaceStore }
 			isBusyStore := func(w volumestatus.ErasureWait) bool { return isStore(w) && !w.IsUnreachable }
 			switch {
 			case !slices.ContainsFunc(waits, isStore):
@@ -252,13 +253,13 @@ func (e *eraser) clearRepository(pending []fsm.Erasure) error {
 		err = e.eraseSnapshots(pass)
 	}
 	if err != nil {
-		e.updateProgress(func(p *volumestatus.ErasureProgress) {
+		e.updateProgress(func(p *storereport.ErasureProgress) {
 			p.Why, p.IsUnreachable, p.FailedUpTo = err.Error(), true, pending[len(pending)-1].Number
 		})
 		return err
 	}
 	e.submitClearance(listErasureNumbers(pass.final), "")
-	e.updateProgress(func(p *volumestatus.ErasureProgress) {
+	e.updateProgress(func(p *storereport.ErasureProgress) {
 		p.Why, p.IsUnreachable = "", false
 		p.Cleared = slices.DeleteFunc(slices.Concat(p.Cleared, listErasureNumbers(pass.early)), func(number uint64) bool { return number < pending[0].Number })
 	})

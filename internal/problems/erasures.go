@@ -7,6 +7,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/naming"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/wire/storereport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/view"
 )
@@ -30,14 +31,14 @@ func (s *survey) checkErasures() {
 
 func (s *survey) reportErasure(e fsm.Erasure, w volumestatus.ErasureWait) *finding {
 	place := w.Name
-	if w.Kind == fsm.PlaceRepository {
+	if w.Kind == storereport.PlaceRepository {
 		place = "the repository of " + w.Name
 	}
 	f := s.addFinding(view.ErasureUnfinished, e.Tree()+" in "+place, view.Watch, e.Since, func(f *finding) {
 		f.Path, f.Headline = e.Tree(), place+" may still have erased data of "+e.Subject()
 		f.Cause, f.erasure = cmp.Or(w.Why, "it is still being cleared")+"; the erasure continues by itself", e.Number
 		switch {
-		case w.Kind == fsm.PlaceRepository:
+		case w.Kind == storereport.PlaceRepository:
 			f.addRemedies(commandRemedy("Make the repository work again; this command tries to read it", "volumes backups"))
 		case s.isLost(w.ID):
 			f.Node, f.lostHolder = w.ID, w.ID
@@ -60,7 +61,7 @@ func (w *treeWalk) checkErasureWait(c core.Inspected) *finding {
 		return nil
 	}
 	for _, wait := range volumestatus.ListErasureWaits(w.v, e, w.r.Stores.Erasures) {
-		if wait.Kind == fsm.PlaceLogs && wait.ID == c.Node() {
+		if wait.Kind == storereport.PlaceLogs && wait.ID == c.Node() {
 			f := w.reportErasure(e, wait)
 			f.raiseSeverity(view.Act)
 			return f

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
+	"github.com/selfware/selfware/internal/wire/storereport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -50,7 +51,7 @@ const earlierBackupWarning = 24 * time.Hour
 
 // findEarlierBackup returns the last backup of each earlier volume, for one new volume of a set. It adds the copies on nodes to
 // what the leader has found in the repository. A copy is newer than all snapshots if restic has failed.
-func (s *survey) findEarlierBackup(set fsm.BackupSet) volumestatus.EarlierBackup {
+func (s *survey) findEarlierBackup(set fsm.BackupSet) storereport.EarlierBackup {
 	found := s.r.Stores.EarlierBackups[set.Path]
 	found.Candidates = slices.Clone(found.Candidates)
 	for _, volume := range s.v.ExistingVolumes(set.Volumes) {
@@ -64,8 +65,8 @@ func (s *survey) findEarlierBackup(set fsm.BackupSet) volumestatus.EarlierBackup
 			if s.v.IsGivenUp(c.Volume, c.VolumeID) {
 				continue
 			}
-			next := volumestatus.Candidate{Name: c.Name(), At: c.At, Bytes: c.Bytes, VolumeID: volumestatus.LocalVolumeID(c.VolumeID)}
-			switch i := slices.IndexFunc(found.Candidates, func(known volumestatus.Candidate) bool { return known.VolumeID == next.VolumeID }); {
+			next := storereport.Candidate{Name: c.Name(), At: c.At, Bytes: c.Bytes, VolumeID: volumestatus.LocalVolumeID(c.VolumeID)}
+			switch i := slices.IndexFunc(found.Candidates, func(known storereport.Candidate) bool { return known.VolumeID == next.VolumeID }); {
 			case i < 0:
 				found.Volume, found.Candidates = volume.Name, append(found.Candidates, next)
 			case next.At > found.Candidates[i].At:
@@ -111,7 +112,7 @@ func (s *survey) checkEarlierBackup(set fsm.BackupSet) {
 const maxCandidates = 5
 
 // describeCandidates sets the cause of an EarlierBackup, and adds the command that restores each candidate.
-func describeCandidates(f *finding, candidates []volumestatus.Candidate) {
+func describeCandidates(f *finding, candidates []storereport.Candidate) {
 	formatTime := func(t tree.WallTime) string { return t.Time().Format(time.DateTime) + " UTC" }
 	if c := candidates[0]; len(candidates) == 1 {
 		f.Cause = "the newest has " + textutil.Bytes(c.Bytes) + " from " + formatTime(c.At) + ", and has not been restored"

@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/test/statetest"
@@ -113,7 +114,7 @@ func quarantine(t *testing.T, dir string) (until time.Duration) {
 
 func entry(t *testing.T, c fsm.Command) []byte {
 	t.Helper()
-	data, err := fsm.Entry{Schema: fsm.Schema, Commands: []fsm.Command{c}}.Encode()
+	data, err := fsm.Entry{Schema: release.Schema, Commands: []fsm.Command{c}}.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,26 +45,6 @@ func SortedRuns(runs []tree.JobRun) []tree.JobRun {
 	return slices.SortedFunc(slices.Values(runs), func(a, b tree.JobRun) int { return cmp.Compare(b.Number, a.Number) })
 }
 
-// EarlierBackup is the result of a search for the snapshots of an earlier volume that had the name of a new volume.
-type EarlierBackup struct {
-	Volume string `json:"volume"`
-	// Candidates has the last snapshot of each earlier volume. It is empty until the repository has answered.
-	Candidates []Candidate `json:"candidates,omitempty"`
-	// Fault says why the repository could not be read.
-	Fault string `json:"fault,omitempty"`
-}
-
-// Candidate is the last backup of an earlier volume.
-type Candidate struct {
-	Name  string        `json:"name"`
-	At    tree.WallTime `json:"at"`
-	Bytes int64         `json:"bytes,omitempty"`
-	// Created is when that volume was created, or 0 if that is not known.
-	Created tree.WallTime `json:"created,omitempty"`
-	// VolumeID tells that volume from the others with its name.
-	VolumeID string `json:"volume_id,omitempty"`
-}
-
 // LocalVolumeID returns the Candidate.VolumeID for the fsm.Volume.ID of a volume of this cluster.
 func LocalVolumeID(id uint64) string { return strconv.FormatUint(id, 10) }
 

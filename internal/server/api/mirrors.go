@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/storage/mirror/status"
 	"github.com/selfware/selfware/internal/storage/mirror/steps"
+	"github.com/selfware/selfware/internal/wire/storereport"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -90,8 +91,8 @@ func (l volumeLister) describeKeptCopies(volume fsm.Volume) *apitype.KeptCopies 
 }
 
 // adviseOnMirrors returns the advice for each volume that has an image, by its name.
-func (s *Server) adviseOnMirrors(v fsm.View) map[string]status.Advice {
-	all := make(map[string]status.Advice)
+func (s *Server) adviseOnMirrors(v fsm.View) map[string]storereport.Advice {
+	all := make(map[string]storereport.Advice)
 	for _, volume := range v.Volumes() {
 		if volume.Mirror.HasImage() {
 			all[volume.Name] = status.Reports(s.mirrorReport).Advise(v, volume)

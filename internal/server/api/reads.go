@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/priority"
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/internal/server/revision"
@@ -301,7 +302,7 @@ func (s *Server) getHealth(context.Context, *struct{}) (*healthAnswer, error) {
 }
 
 func (s *Server) getVersion(context.Context, *struct{}) (*answer[apitype.Version], error) {
-	return &answer[apitype.Version]{s.replicaIndex(), apitype.Version{Version: s.cfg.Version, Go: runtime.Version(), Schema: fsm.Schema, Level: fsm.MaxLevel}}, nil
+	return &answer[apitype.Version]{s.replicaIndex(), apitype.Version{Version: s.cfg.Version, Go: runtime.Version(), Schema: release.Schema, Level: fsm.MaxLevel}}, nil
 }
 
 // getHash encodes the whole state, so only one call runs at a time.

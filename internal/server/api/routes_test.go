@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/tree"
@@ -478,7 +479,7 @@ func TestHealthVersionHashAreLocal(t *testing.T) {
 	if res := get(t, "GET", w.nodes[1].web.URL+"/v1/health", ""); res.StatusCode != 503 {
 		t.Errorf("health without a leader has status %d", res.StatusCode)
 	}
-	if v := must(c.Version(t.Context()))(t); v.Version != "v1" || v.Schema != fsm.Schema || v.Go == "" {
+	if v := must(c.Version(t.Context()))(t); v.Version != "v1" || v.Schema != release.Schema || v.Go == "" {
 		t.Errorf("version %+v", v)
 	}
 	h := must(c.Hash(t.Context()))(t)

@@ -48,6 +48,8 @@ var pure = []pureRule{
 	{folder: "fsm/eventcode"},
 	{folder: "internal/decide/volumestatus"},
 	{folder: "internal/wire/repostate"},
+	{folder: "internal/wire/storereport"},
+	{folder: "internal/wire/savedstate"},
 	{folder: "internal/base/textutil", allow: []string{"net/url"}},
 	{folder: "internal/base/textutil/textfile"},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},

@@ -4,22 +4,13 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/wire/storereport"
 )
 
-// Advice is what the list of problems needs to know about a mirror, besides the replicated state. The leader sends it as JSON.
-type Advice struct {
-	// Promotions has the names of the nodes whose copies should be offered to an operator.
-	Promotions []string `json:"promotions,omitempty"`
-	// Kept has those of them whose copies were replaced earlier. They come last in Promotions.
-	Kept []string `json:"kept,omitempty"`
-	// Stall says why the standby does not catch up, if that has lasted for a minute.
-	Stall string `json:"stall,omitempty"`
-}
-
 // Advise returns the Advice for a volume with an image.
-func (reports Reports) Advise(v fsm.View, volume fsm.Volume) Advice {
+func (reports Reports) Advise(v fsm.View, volume fsm.Volume) storereport.Advice {
 	recent, kept := reports.listPromotions(v, volume)
-	advice := Advice{Promotions: append(recent, kept...), Kept: kept}
+	advice := storereport.Advice{Promotions: append(recent, kept...), Kept: kept}
 	if why, isStalled := reports.WhyNoProgress(v, volume); isStalled {
 		advice.Stall = why
 	}
