@@ -2,9 +2,9 @@ package apitype
 
 import (
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/view"
 )
@@ -96,7 +96,7 @@ type NodeUsage struct {
 	Notices []notice.Notice `json:"notices,omitempty" hidden:"true"`
 	// Traffic is set only in the answer to another node, like Disks.
 	Traffic []site.Traffic `json:"traffic,omitempty" hidden:"true"`
-	usage.Sample
+	nodereport.Sample
 }
 
 // Leave has the options of a request to remove a node.

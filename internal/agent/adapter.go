@@ -54,7 +54,7 @@ func (a adapter) Live() []link.Life {
 		if ref, ok := ParseKey(p.Key); ok {
 			life := link.Life{Ref: ref, PID: p.PID, Up: p.Up}
 			if p.Up {
-				life.NotReady = p.Unready
+				life.NotReady = p.NotReady
 			}
 			lives = append(lives, life)
 		}

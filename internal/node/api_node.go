@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/internal/wire/execstream"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 )
@@ -90,7 +91,7 @@ func (a apiNode) Exec(ctx context.Context, child tree.Ref, command execstream.Co
 	return a.node.execInChild(ctx, child, command)
 }
 
-func (a apiNode) Usage() *usage.Sample {
+func (a apiNode) Usage() *nodereport.Sample {
 	sample := *a.meter.Read()
 	if a.node.ports != nil {
 		sample.Machine.RelayFault = a.node.ports.RelayFault()

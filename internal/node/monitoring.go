@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/agent/childreport"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/leader/notify"
 	"github.com/selfware/selfware/internal/process/usage"
@@ -36,7 +35,10 @@ func (n *Node) listUsageRuns() (runs []usage.Run) {
 		if p.PID == 0 && p.Waiting == "" {
 			continue
 		}
-		run := childreport.FromProcess(p).Run
+		run := usage.Run{Path: p.Name, PID: p.PID, Started: p.Since, ChildFacts: p.ChildFacts}
+		if p.Waiting != "" {
+			run.Started = p.WaitingSince
+		}
 		if n.ports != nil {
 			run.ClosedPort = n.ports.ClosedPort(run.Path)
 			run.HasListened = run.ClosedPort != "" && n.ports.HasListened(run.Path)

@@ -3,7 +3,6 @@ package node
 import (
 	"slices"
 
-	"github.com/selfware/selfware/internal/agent/childreport"
 	"github.com/selfware/selfware/internal/wire/notice"
 )
 
@@ -18,7 +17,7 @@ func (n *Node) listNotices() []notice.Notice {
 	if n.host != nil {
 		all = append(all, n.host.table.Notices()...)
 	}
-	all = append(all, childreport.LivenessNotices(n.listProcesses())...)
+	all = append(all, livenessNotices(n.listProcesses())...)
 	// Stranded copies can be many, and must not crowd out what is urgent.
 	var urgent, stranded []notice.Notice
 	for _, found := range all {

@@ -50,9 +50,9 @@ func (l *livenessSurvey) isAboutEarlierRun(c core.Inspected) bool {
 // history has that at once. It does not have it if the check fails after the cluster has decided on a stop,
 // so the node's notice counts too.
 func (w *treeWalk) whyUnhealthy(c core.Inspected) (reason string, since time.Duration) {
-	report, _ := w.whyNotServing(c)
-	since = w.now - report.NotReadyFor
-	if report.NotReady != "" || c.Phase() == tree.PhaseStopping {
+	why, _ := w.whyNotServing(c)
+	since = why.since
+	if why.notReady != "" || c.Phase() == tree.PhaseStopping {
 		for _, d := range slices.Backward(w.decisionHistory(c)) {
 			if d.Cause.Kind == tree.CauseAutonomy { // the node has started another process in the same epoch
 				break

@@ -47,12 +47,7 @@ func (s *survey) checkNode(n *fsm.Node) {
 	s.checkPorts(n)
 	s.checkContainerNetwork(n)
 	s.checkNotices(n)
-	for _, c := range s.r.Nodes[n.ID].Children {
-		if !naming.IsVisible(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
-			continue
-		}
-		s.addChildReport(n, c)
-	}
+	s.checkChildFacts(n)
 	if how := s.r.Differed[n.ID]; how != "" && s.r.Undecided == "" {
 		s.addFinding(view.ReplicasDiffer, n.ID, view.Watch, 0, func(f *finding) {
 			f.Node, f.Headline, f.Cause = n.ID, n.Name+" had a different state from the majority", how

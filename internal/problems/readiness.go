@@ -30,7 +30,7 @@ func (w *treeWalk) checkNotReadyYet(c groupMember) *finding {
 	if c.Phase() != tree.PhaseStarting || !c.Spawned() || p.Readiness == nil && p.Probe == nil || w.now-c.Since() < readyTolerance {
 		return nil
 	}
-	reason, waited := w.notReadyYet[path], w.timeSinceOrder(c)
+	reason, waited := w.childReports[path].WhyNeverReady(), w.timeSinceOrder(c)
 	cause, allowed := "the readiness check of "+path+" fails: "+reason, readyTolerance
 	if reason == "" { // the readiness check begins after the hooks and the startup check
 		cause, allowed = path+" has not passed its health checks yet", max(allowed, startTime(p))

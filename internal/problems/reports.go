@@ -1,15 +1,12 @@
 package problems
 
 import (
-	"cmp"
-	"fmt"
 	"time"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/site"
-	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -71,55 +68,26 @@ type NodeReport struct {
 	// Traffic has the requests that it has accepted for each URL.
 	Traffic []site.Traffic
 	// Children only needs to include the children with limits, and those that no longer serve.
-	Children []ChildReport
+	Children []nodereport.ChildUsage
+	// At is when Children was measured, by the clock of the node.
+	At time.Time
 }
 
-// ChildReport is a running child with its limits and its readiness.
-type ChildReport struct {
-	Path                    string
-	Memory, MemoryLimit     int64 // bytes
-	Processes, ProcessLimit int64
-	// NotEnforced says which of its limits the node does not enforce, and why.
-	NotEnforced string
-	// NotReady is why its readiness check fails, after it has passed in this run.
-	NotReady string
-	// NotReadyYet is why its readiness check fails, if it has not passed in this run.
-	NotReadyYet string
-	// ClosedPort is a TCP port on which it does not listen, although it is up.
-	ClosedPort string
-	// HasListened, with ClosedPort, says that the node has seen it listen earlier in this run.
-	HasListened bool
-	// NotReadyFor is for how long NotReady or ClosedPort has been set.
-	NotReadyFor time.Duration
-	// Waiting is why its start waits for its files or volumes, and WaitingFor is for how long it has waited.
-	Waiting    string
-	WaitingFor time.Duration
+// childReport is what a node has reported about a child, with the time of the report by the node's clock.
+type childReport struct {
+	nodereport.ChildUsage
+	at time.Time
 }
 
-// hasNotListenedYet reports whether the program may still be preparing its files. A restart can ruin a new database.
-func (c ChildReport) hasNotListenedYet() bool { return c.ClosedPort != "" && !c.HasListened }
-
-// addChildReport finds the problems in what a node reports about one of its children. A child that is
-// not ready is only recorded here; treeWalk.checkReadiness reports it.
-func (s *survey) addChildReport(n *fsm.Node, c ChildReport) {
-	s.checkLimits(n, c)
-	if c.NotReady != "" || c.ClosedPort != "" {
-		s.unready[c.Path] = c
-	}
-	if c.NotReadyYet != "" {
-		s.notReadyYet[c.Path] = c.NotReadyYet
-	}
-	if c.Waiting != "" {
-		s.waiting[c.Path] = c
-	}
-}
+// ageOf returns how long ago a time in the report was when the node made the report.
+func (r childReport) ageOf(t time.Time) time.Duration { return max(0, r.at.Sub(t)) }
 
 // checkWaitForStore reports a worker whose start has waited for its files or volumes for some time. It returns nil for
 // other workers. The node's report may be about the previous run.
 func (w *treeWalk) checkWaitForStore(c core.Inspected) *finding {
-	r, waits := w.waiting[c.Path()]
-	since := max(c.Since(), w.now-r.WaitingFor)
-	if !waits || c.Phase() != tree.PhaseStarting || c.Spawned() || w.now-since < storeTolerance {
+	r := w.childReports[c.Path()]
+	since := max(c.Since(), w.now-r.ageOf(r.Started))
+	if r.Waiting == "" || c.Phase() != tree.PhaseStarting || c.Spawned() || w.now-since < storeTolerance {
 		return nil
 	}
 	severity := w.severityByAge(since, waitTolerance, view.Watch, view.Act)
@@ -132,38 +100,6 @@ func (w *treeWalk) checkWaitForStore(c core.Inspected) *finding {
 	return f.addSubject(c.Path())
 }
 
-func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
-	if c.NotEnforced != "" {
-		f := s.addFinding(view.LimitNotEnforced, n.ID, view.Watch, 0, func(f *finding) {
-			f.Node, f.Cause = n.ID, c.Path+": "+c.NotEnforced
-			f.addRemedies(commandRemedy("See what is missing: run this on "+n.Name, "doctor"))
-		})
-		f.Affects = append(f.Affects, c.Path)
-		f.Headline = n.Name + " does not enforce the limits of " + textutil.LargeCount(len(f.Affects), "child", "children")
-	}
-	var of, uses string
-	switch {
-	case c.MemoryLimit > 0 && c.Memory*100/c.MemoryLimit >= nearLimit:
-		of, uses = "memory", fmt.Sprintf("%d of %d MiB, and is killed if it uses more", c.Memory>>20, c.MemoryLimit>>20)
-	case c.ProcessLimit > 0 && c.Processes*100/c.ProcessLimit >= nearLimit:
-		of, uses = "processes", fmt.Sprintf("%d of %d processes and threads", c.Processes, c.ProcessLimit)
-	default:
-		return
-	}
-	name := tree.TreeName(c.Path)
-	pool := cmp.Or(s.v.Tree(name).Kin(c.Path), c.Path)
-	f := s.addFinding(view.NearLimit, pool, view.Watch, 0, func(f *finding) {
-		f.Path, f.Node, f.Cause = pool, n.ID, c.Path+" uses "+uses
-		f.singular, f.plural = "is near its limit of "+of, "are near their limit of "+of
-		f.addRemedies(editTreeRemedy("Raise limits."+of, name))
-		child, _ := s.v.Tree(name).Child(c.Path)
-		if child.Phase != tree.PhaseStarting && c.NotReadyYet == "" && !c.hasNotListenedYet() {
-			f.addRemedies(actionRemedy("Restart "+c.Path, "restart", c.Path))
-		}
-	})
-	f.addSubject(c.Path).Affects = append(f.Affects, c.Path)
-}
-
 // checkReadiness reports a worker that is running but is no longer ready, or does not listen on one of
 // its ports. Nothing restarts it, and it gets no connections.
 func (w *treeWalk) checkReadiness(c core.Inspected) {
@@ -171,16 +107,16 @@ func (w *treeWalk) checkReadiness(c core.Inspected) {
 		f.Affects = append(f.Affects, c.Path())
 		return
 	}
-	r, is := w.whyNotServing(c)
-	if !is || r.NotReady == "" && w.now-c.Since() < listenTolerance {
+	why, is := w.whyNotServing(c)
+	if !is || why.notReady == "" && w.now-c.Since() < listenTolerance {
 		return
 	}
-	kind := view.NotReady
-	if r.NotReady == "" {
+	kind, r := view.NotReady, w.childReports[c.Path()]
+	if why.notReady == "" {
 		kind = view.PortClosed
 	}
 	f := w.addFinding(kind, c.Pool(), view.Watch, w.lastReadyTime(c), func(f *finding) {
-		f.Path, f.Node, f.Cause = c.Pool(), c.Node(), "the readiness check of "+c.Path()+" fails: "+r.NotReady
+		f.Path, f.Node, f.Cause = c.Pool(), c.Node(), "the readiness check of "+c.Path()+" fails: "+why.notReady
 		f.singular, f.plural = "runs, but is not ready", "run, but are not ready"
 		if kind == view.PortClosed {
 			f.Cause = c.Path() + " does not listen on its port " + r.ClosedPort + " of localhost"
@@ -189,7 +125,7 @@ func (w *treeWalk) checkReadiness(c core.Inspected) {
 			f.Culprit = c.Path()
 		}
 		f.addRemedies(seeLogsRemedy(c.Path()))
-		if r.hasNotListenedYet() {
+		if kind == view.PortClosed && !r.HasListened {
 			f.Cause += "; it may still be starting"
 		} else {
 			f.addRemedies(actionRemedy("Restart "+c.Path(), "restart", c.Path()))
@@ -204,21 +140,35 @@ func (w *treeWalk) checkReadiness(c core.Inspected) {
 	f.addSubject(c.Path()).Affects = append(f.Affects, c.Path())
 }
 
-// whyNotServing returns the report of a running worker that gets no connections. It returns false if the
+// serviceFault says why a running worker gets no connections.
+type serviceFault struct {
+	notReady string        // why its readiness check fails; "" if a port is closed instead
+	since    time.Duration // in cluster time
+}
+
+// whyNotServing returns why a running worker gets no connections. It returns false if the
 // worker serves. The replicated state is preferred, because it is also known without the node's answer.
-func (w *treeWalk) whyNotServing(c core.Inspected) (ChildReport, bool) {
+func (w *treeWalk) whyNotServing(c core.Inspected) (serviceFault, bool) {
 	if reason, since := c.NotReady(); reason != "" {
-		return ChildReport{NotReady: reason, NotReadyFor: w.now - since}, true
+		return serviceFault{reason, since}, true
 	}
-	r, is := w.unready[c.Path()]
-	return r, is && !w.liveness.isAboutEarlierRun(c)
+	var fault serviceFault
+	switch r := w.childReports[c.Path()]; {
+	case r.NoLongerReady() && r.NotReady != "":
+		fault = serviceFault{r.NotReady, w.now - r.ageOf(r.ReadyUntil)}
+	case !r.NoLongerReady() && r.ClosedPort != "":
+		fault.since = w.now - r.ageOf(r.ClosedSince)
+	default:
+		return serviceFault{since: w.now}, false
+	}
+	return fault, !w.liveness.isAboutEarlierRun(c)
 }
 
 // lastReadyTime returns when a running worker was last ready. The node's report may be about the
 // previous run.
 func (w *treeWalk) lastReadyTime(c core.Inspected) time.Duration {
-	r, _ := w.whyNotServing(c)
-	return max(c.Since(), w.now-r.NotReadyFor)
+	why, _ := w.whyNotServing(c)
+	return max(c.Since(), why.since)
 }
 
 func (w *treeWalk) lastReadyTimeInPool(pool string) (last time.Duration) {

@@ -39,9 +39,7 @@ type survey struct {
 	byKey          map[findingKey]*finding
 	absent         map[string]*finding    // nodes that are lost or unreachable, by id
 	walks          map[string]*treeWalk   // by tree
-	unready        map[string]ChildReport // by path
-	notReadyYet    map[string]string      // ChildReport.NotReadyYet, by path
-	waiting        map[string]ChildReport // the children that wait for their files or volumes, by path
+	childReports   map[string]childReport // by path
 	cutPairs       []string               // see checkPeers
 	serving        map[string]bool        // the results of treeWalk.serves
 	liveness       livenessSurvey
@@ -92,7 +90,7 @@ func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
 	s := &survey{
 		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: naming.NamesFor(v, r.Tree), volumes: volumestatus.Describe(v),
 		byKey: map[findingKey]*finding{}, absent: map[string]*finding{}, walks: map[string]*treeWalk{}, reserved: map[string]reservationCounts{},
-		unready: map[string]ChildReport{}, notReadyYet: map[string]string{}, waiting: map[string]ChildReport{}, serving: map[string]bool{},
+		childReports: map[string]childReport{}, serving: map[string]bool{},
 		liveness: newLivenessSurvey(),
 	}
 	s.Overview = view.Overview{Leader: s.names.Of(r.Leader), Index: v.Index(), Now: s.wallTime(s.now), Age: r.Age, Problems: []view.Problem{}}

@@ -249,7 +249,7 @@ func (t *Table) Processes() []runner.Process {
 		if !f.started {
 			continue
 		}
-		one := runner.Process{Key: key, Name: f.Path, PID: t.pid, Up: f.up, Stopping: f.isCanceled(), Unready: f.whyUnready()}
+		one := runner.Process{Key: key, Name: f.Path, PID: t.pid, Up: f.up, Stopping: f.isCanceled(), NotReady: f.whyUnready()}
 		if state := f.healthStatus(); f.heartbeat != nil || !state.IsHealthy() {
 			one.Health, one.Severity, one.Reason = state.Kind.String(), string(state.Severity), state.Reason
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/problems"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -331,7 +332,8 @@ func (s *scene) listProblems() (listed []view.Problem) {
 	reports.Nodes = make(map[string]problems.NodeReport)
 	for _, p := range s.programs {
 		if p.portClosed && !reports.Silent[p.host.id] {
-			reports.Nodes[p.host.id] = problems.NodeReport{Children: []problems.ChildReport{{Path: p.path, ClosedPort: "http", NotReadyFor: s.now - s.portClosedAt}}}
+			closed := nodereport.ChildUsage{Path: p.path, ClosedPort: "http", ClosedSince: time.Unix(0, int64(s.portClosedAt))}
+			reports.Nodes[p.host.id] = problems.NodeReport{Children: []nodereport.ChildUsage{closed}, At: time.Unix(0, int64(s.now))}
 		}
 	}
 	machine.View(func(v fsm.View) { listed = problems.List(v, reports, now) })

@@ -145,9 +145,9 @@ func (r *Runner) emitUnhealthy(p *proc) {
 
 // fillHealthStatus adds the results of the checks of p to a result of Live. Under mu.
 func (p *proc) fillHealthStatus(to *Process) {
-	to.Unready = p.whyUnready()
+	to.NotReady = p.whyUnready()
 	to.ReadyUntil = p.health.readyUntil
-	to.Unenforced = p.health.unenforced
+	to.NotEnforced = p.health.unenforced
 	to.StartupFailure = p.health.startupFailure
 	isChecked := p.hasReached(phaseStarted) && p.health.checks != nil && p.health.checks.Liveness != nil
 	if !isChecked && p.stop.unhealthy.IsHealthy() {

@@ -273,7 +273,7 @@ func TestHungChildIsNotReady(t *testing.T) {
 	expectReport := func() {
 		t.Helper()
 		e, live := g.wait("c", ReadinessChanged), g.Live()[0]
-		if want := "its liveness check failed: " + e.Unwell.Reason; e.Unwell.IsHealthy() || e.Err != want || live.Unready != want {
+		if want := "its liveness check failed: " + e.Unwell.Reason; e.Unwell.IsHealthy() || e.Err != want || live.NotReady != want {
 			t.Errorf("got %+v and %+v", e, live)
 		}
 		if live.Health != "Unhealthy" || live.ReadyUntil.IsZero() {

@@ -20,7 +20,7 @@ func TestReadiness(t *testing.T) {
 		Readiness: &Readiness{HTTP: p.URL, Interval: probeOften, FailureThreshold: 2},
 	})
 	begun := g.wait("c", Spawned)
-	unready := func() string { return g.Live()[0].Unready }
+	unready := func() string { return g.Live()[0].NotReady }
 	eventually(t, "it is found not to be ready", func() bool { return strings.Contains(unready(), "503") })
 	<-time.After(time.Until(begun.At.Add(2 * limit))) // the time of its start is no matter any more
 	if live := g.Live(); len(live) != 1 || live[0].Up {
@@ -76,7 +76,7 @@ func TestReadinessOutlivesTheAgent(t *testing.T) {
 	h.crash(g)
 	g = h.next()
 	p.askedAgain(t)
-	if live := g.Live(); len(live) != 1 || live[0].Up || live[0].Unready == "" {
+	if live := g.Live(); len(live) != 1 || live[0].Up || live[0].NotReady == "" {
 		t.Errorf("adopted as %+v", live)
 	}
 	p.ill.Store(false)
@@ -100,7 +100,7 @@ func TestReadinessChangesAreReported(t *testing.T) {
 	p.askedAgain(t)
 	h.crash(g)
 	g = h.next()
-	if live := g.Live(); len(live) != 1 || !live[0].Up || !strings.Contains(live[0].Unready, "503") || g.Serves("c") {
+	if live := g.Live(); len(live) != 1 || !live[0].Up || !strings.Contains(live[0].NotReady, "503") || g.Serves("c") {
 		t.Errorf("adopted as %+v", live)
 	}
 	p.ill.Store(false)

@@ -19,7 +19,7 @@ func TestLimitsWithoutCgroups(t *testing.T) {
 	s.Resources, s.NoNewPrivs = &Resources{Processes: 5}, true
 	g.start(s)
 	g.wait("c", Up)
-	if why := g.Live()[0].Unenforced; !strings.Contains(why, "cannot create cgroups") {
+	if why := g.Live()[0].NotEnforced; !strings.Contains(why, "cannot create cgroups") {
 		t.Errorf("not enforced: %q", why)
 	}
 }

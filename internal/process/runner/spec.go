@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/internal/wire/claim"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -267,20 +268,15 @@ type Process struct {
 	Stopping  bool      // by Stop or Kill, or because it is unhealthy
 	KillAt    time.Time // if Stopping: when its grace period ends
 	Status    string    // its last STATUS= and ERRNO=, and whether it is reloading; "" = none of these
-	// Unenforced says which of its Resources are not enforced, and why; "" = all are.
-	Unenforced string
-	// Unready is why the process fails its readiness check, or is being stopped as unhealthy; "" if neither is the case.
-	Unready string
-	// ReadyUntil is when the process stopped being ready; zero if it is ready or has never been ready.
-	ReadyUntil time.Time
+	// ChildFacts reaches other nodes, and can become a problem. The runner leaves the facts about ports empty.
+	nodereport.ChildFacts
 	// Health is the last result of the liveness check, as package health names it; "" if there is no
 	// such check, or the start is not complete. Severity is set for Unhealthy, and Reason for every
 	// result except Healthy.
 	Health, Severity, Reason string
 	// Hooks says which hook is running, and why the last reload failed.
 	Hooks string
-	// Waiting says what the start waits for, if that is its Folders. WaitingSince is when the wait began.
-	Waiting      string
+	// WaitingSince is when the wait for its Folders began, if Waiting is set.
 	WaitingSince time.Time
 	// StartupFailure is set if the start has waited some seconds for its startup check, or for the process to listen on a
 	// port. It says why the check fails, or where the process listens instead.

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 // childScan is one reading of all children. Data that they share is read at most once, when it is first
@@ -44,7 +46,7 @@ func (p *childScan) cgroupOf(pid int) string {
 	return p.mount() + path
 }
 
-func (p *childScan) readLimits(c *ChildUsage, cgroup string) {
+func (p *childScan) readLimits(c *nodereport.ChildUsage, cgroup string) {
 	if cgroup == "" {
 		return
 	}
@@ -54,7 +56,7 @@ func (p *childScan) readLimits(c *ChildUsage, cgroup string) {
 	c.CPULimit = float64(quota[0]) / float64(max(quota[1], 1))
 }
 
-func (p *childScan) readChildUsage(c *ChildUsage, pid int, cgroup string) {
+func (p *childScan) readChildUsage(c *nodereport.ChildUsage, pid int, cgroup string) {
 	c.Memory, c.Processes = 0, 0
 	if cgroup == "" {
 		if g := p.groupOf()[pid]; g != nil {
@@ -90,7 +92,7 @@ func (p *childScan) readChildUsage(c *ChildUsage, pid int, cgroup string) {
 // readCgroupMemory reads the memory of a child from its cgroup, and reports whether the cgroup accounts
 // for all of it. The memory controller is enabled when the first child with a limit starts, and does not
 // count what other children allocated before.
-func (p *childScan) readCgroupMemory(c *ChildUsage, pid int, cgroup string) bool {
+func (p *childScan) readCgroupMemory(c *nodereport.ChildUsage, pid int, cgroup string) bool {
 	current := parseFirstNumber(p.readFile(cgroup + "memory.current"))
 	if current == 0 {
 		return false

@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 // Memory is what a node has left, and what some of its children use, in bytes.
@@ -11,7 +13,7 @@ type Memory struct {
 	// Free is what new processes can get without swapping. Total is the size of the machine, or the limit of the cgroup that
 	// leaves the least. Both are 0 if the kernel does not tell.
 	Free, Total int64
-	// Used has ChildUsage.Memory by the pid of a child's main process.
+	// Used has nodereport.ChildUsage.Memory by the pid of a child's main process.
 	Used map[int]int64
 }
 
@@ -21,7 +23,7 @@ func MeasureMemory(pids []int) Memory { return new(fileReader).measureMemory(pid
 func (f *fileReader) measureMemory(pids []int) Memory {
 	m, scan := Memory{Used: make(map[int]int64, len(pids))}, newChildScan(f)
 	for _, pid := range pids { // first, so that what a child takes meanwhile is missing from Free
-		var c ChildUsage
+		var c nodereport.ChildUsage
 		scan.readChildUsage(&c, pid, scan.cgroupOf(pid))
 		m.Used[pid] = c.Memory
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -43,10 +44,10 @@ func (f *fileReader) readCPUTicks() (t cpuTicks) {
 	return t
 }
 
-func (m *Meter) measureMachine(now time.Time) MachineUsage {
+func (m *Meter) measureMachine(now time.Time) nodereport.MachineUsage {
 	t := m.files.readCPUTicks()
 	used, total := health.UsedMemory()
-	u := MachineUsage{Cores: t.cores, Memory: int64(used), MemoryTotal: int64(total)}
+	u := nodereport.MachineUsage{Cores: t.cores, Memory: int64(used), MemoryTotal: int64(total)}
 	if t.all > m.ticks.all {
 		u.CPU = float64(t.cores) * float64(t.busy-m.ticks.busy) / float64(t.all-m.ticks.all)
 	}

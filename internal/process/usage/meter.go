@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 const (
@@ -17,6 +19,16 @@ const (
 	// settleTime is how long a new process may take to enter its cgroup and to set its last limit.
 	settleTime = 10 * time.Second
 )
+
+// Run is a child that runs, or that waits for its files or volumes.
+type Run struct {
+	Path    string
+	PID     int
+	Started time.Time // when its process was forked, or when its wait began
+	// The meter adds ChildFacts to its figures, and sets ClosedSince. A run that waits keeps only Waiting, because
+	// the other facts are about a process.
+	nodereport.ChildFacts
+}
 
 // Meter measures one node. It is safe for concurrent use.
 type Meter struct {
@@ -28,7 +40,7 @@ type Meter struct {
 
 	mu      sync.Mutex
 	files   fileReader
-	last    *Sample
+	last    *nodereport.Sample
 	cgroups []string // parallel to last.Children; "" if a child has none
 	ticks   cpuTicks
 	expires time.Time
@@ -36,13 +48,13 @@ type Meter struct {
 
 // NewMeter returns a meter for the children that runs lists.
 func NewMeter(runs func() []Run) *Meter {
-	m := &Meter{runs: runs, created: time.Now(), last: new(Sample)}
+	m := &Meter{runs: runs, created: time.Now(), last: new(nodereport.Sample)}
 	m.ticks = m.files.readCPUTicks()
 	return m
 }
 
 // Read returns a recent sample.
-func (m *Meter) Read() *Sample {
+func (m *Meter) Read() *nodereport.Sample {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if now := time.Now(); !now.Before(m.expires) {
@@ -64,11 +76,11 @@ func measureCPUTime(work func()) time.Duration {
 
 func (m *Meter) takeSample(now time.Time) {
 	runs, pass := newestRunPerPath(m.runs()), newChildScan(&m.files)
-	next := &Sample{At: now, Machine: m.measureMachine(now), Children: make([]ChildUsage, 0, len(runs))}
+	next := &nodereport.Sample{At: now, Machine: m.measureMachine(now), Children: make([]nodereport.ChildUsage, 0, len(runs))}
 	cgroups := make([]string, 0, len(runs))
 	for _, r := range runs {
 		if r.Waiting != "" {
-			next.Children, cgroups = append(next.Children, ChildUsage{Path: r.Path, Started: r.Started, Waiting: r.Waiting}), append(cgroups, "")
+			next.Children, cgroups = append(next.Children, nodereport.ChildUsage{Path: r.Path, Started: r.Started, Waiting: r.Waiting}), append(cgroups, "")
 			continue
 		}
 		c, cgroup, since := m.previousUsage(r)
@@ -83,7 +95,7 @@ func (m *Meter) takeSample(now time.Time) {
 		}
 		// /proc forgets the CPU time of an orphan that exits, but a counter must not decrease.
 		c.CPUSeconds = max(c.CPUSeconds, before)
-		c.copyFacts(r, now)
+		setFacts(&c, r.ChildFacts, now)
 		c.CPU = (c.CPUSeconds - before) / max(now.Sub(since).Seconds(), 0.1)
 		c.MemoryPeak = max(c.MemoryPeak, c.Memory)
 		next.Children, cgroups = append(next.Children, c), append(cgroups, cgroup)
@@ -91,14 +103,22 @@ func (m *Meter) takeSample(now time.Time) {
 	m.last, m.cgroups = next, cgroups
 }
 
+// setFacts replaces the facts of the previous reading, but keeps the time since which a port is closed.
+func setFacts(c *nodereport.ChildUsage, facts nodereport.ChildFacts, now time.Time) {
+	if facts.ClosedPort != "" {
+		facts.ClosedSince = cmp.Or(c.ClosedSince, now)
+	}
+	c.ChildFacts = facts
+}
+
 // previousUsage returns the last values of a run, and when they were read. For a run that was never
 // read, that time is its start.
-func (m *Meter) previousUsage(r Run) (c ChildUsage, cgroup string, at time.Time) {
-	i, found := slices.BinarySearchFunc(m.last.Children, r.Path, func(c ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
+func (m *Meter) previousUsage(r Run) (c nodereport.ChildUsage, cgroup string, at time.Time) {
+	i, found := slices.BinarySearchFunc(m.last.Children, r.Path, func(c nodereport.ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
 	if found && m.last.Children[i].Started.Equal(r.Started) {
 		return m.last.Children[i], m.cgroups[i], m.last.At
 	}
-	return ChildUsage{Path: r.Path, Started: r.Started}, "", r.Started
+	return nodereport.ChildUsage{Path: r.Path, Started: r.Started}, "", r.Started
 }
 
 // newestRunPerPath sorts runs by path. If a child runs twice while it is being replaced, only the later

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 const cgroup = "/cg/unit/selfware-1-2-abc/7/"
@@ -31,7 +33,7 @@ func stat(group, ticks, pages int) string {
 // meterOf has a child of the processes 10 and 11, beside a stranger and a child that has ended.
 func meterOf(t *testing.T, runs ...Run) *Meter {
 	runs = append(runs, Run{Path: "a", PID: 12}, Run{Path: "a", PID: 10, Started: began}, Run{Path: "b", PID: 99})
-	m := &Meter{runs: func() []Run { return slices.Clone(runs) }, last: new(Sample), files: fileReader{root: t.TempDir()}}
+	m := &Meter{runs: func() []Run { return slices.Clone(runs) }, last: new(nodereport.Sample), files: fileReader{root: t.TempDir()}}
 	kernel(t, m, map[string]string{
 		"/proc/self/cgroup": "0::/unit/node\n", "/proc/self/mounts": "x /cg cgroup2 rw\n", "/proc/10/cgroup": "1:cpu:/\n0::/unit/selfware-1-2-abc/7/sub\n",
 		"/proc/10/stat": stat(10, 100, 30), "/proc/11/stat": stat(10, 100, 5), "/proc/12/stat": stat(12, 900, 900),
@@ -42,11 +44,11 @@ func meterOf(t *testing.T, runs ...Run) *Meter {
 }
 
 func TestSources(t *testing.T) {
-	resident := ChildUsage{CPUSeconds: 5, Memory: 35 * pageSize, MemoryPeak: 35 * pageSize}
-	byGroup := ChildUsage{CPUSeconds: 4, Memory: 35 * pageSize, MemoryPeak: 35 * pageSize}
+	resident := nodereport.ChildUsage{CPUSeconds: 5, Memory: 35 * pageSize, MemoryPeak: 35 * pageSize}
+	byGroup := nodereport.ChildUsage{CPUSeconds: 4, Memory: 35 * pageSize, MemoryPeak: 35 * pageSize}
 	for name, c := range map[string]struct {
 		files map[string]string
-		want  ChildUsage
+		want  nodereport.ChildUsage
 	}{
 		"no controller":          {nil, resident},
 		"a late controller":      {map[string]string{cgroup + "memory.current": "4096"}, resident},
@@ -55,12 +57,12 @@ func TestSources(t *testing.T) {
 		"limits": {map[string]string{
 			cgroup + "memory.max": "1000", cgroup + "memory.current": "900", cgroup + "memory.stat": "active_file 1\ninactive_file 100\n", cgroup + "memory.peak": "950",
 			cgroup + "pids.max": "8", cgroup + "pids.current": "3", cgroup + "cpu.max": "50000 100000", cgroup + "cpu.stat": "usage_usec 1000000\nthrottled_usec 2000000\n",
-		}, ChildUsage{CPUSeconds: 1, Throttled: 2, CPULimit: 0.5, Memory: 800, MemoryPeak: 950, MemoryLimit: 1000, Tasks: 3, TaskLimit: 8}},
+		}, nodereport.ChildUsage{CPUSeconds: 1, Throttled: 2, CPULimit: 0.5, Memory: 800, MemoryPeak: 950, MemoryLimit: 1000, Tasks: 3, TaskLimit: 8}},
 	} {
 		m := meterOf(t)
 		kernel(t, m, c.files)
 		c.want.Path, c.want.Started, c.want.Processes, c.want.CPU = "a", began, 2, c.want.CPUSeconds/10
-		if m.takeSample(began.Add(10 * time.Second)); !slices.Equal(m.last.Children, []ChildUsage{c.want}) {
+		if m.takeSample(began.Add(10 * time.Second)); !slices.Equal(m.last.Children, []nodereport.ChildUsage{c.want}) {
 			t.Errorf("%s: %+v, want %+v", name, m.last.Children, c.want)
 		}
 	}
@@ -141,14 +143,23 @@ func TestSustainedPressure(t *testing.T) {
 }
 
 func TestClosedPortKeepsItsFirstTime(t *testing.T) {
-	var c ChildUsage
-	c.copyFacts(Run{ClosedPort: "http"}, began)
-	c.copyFacts(Run{ClosedPort: "http"}, began.Add(time.Minute))
+	var c nodereport.ChildUsage
+	setFacts(&c, nodereport.ChildFacts{ClosedPort: "http"}, began)
+	setFacts(&c, nodereport.ChildFacts{ClosedPort: "http"}, began.Add(time.Minute))
 	if !c.Notable() || !c.ClosedSince.Equal(began) {
 		t.Errorf("after two readings of a closed port: %+v", c)
 	}
-	c.copyFacts(Run{}, began.Add(time.Hour))
+	setFacts(&c, nodereport.ChildFacts{}, began.Add(time.Hour))
 	if c.Notable() || !c.ClosedSince.IsZero() {
 		t.Errorf("after the port has opened: %+v", c)
+	}
+}
+
+func TestRunThatWaitsIsReportedWithoutAProcess(t *testing.T) {
+	run := Run{Path: "shop/web", Started: began, Waiting: "fetching its files", ClosedPort: "http"}
+	got := NewMeter(func() []Run { return []Run{run} }).Read().Children
+	want := nodereport.ChildUsage{Path: run.Path, Started: began, Waiting: run.Waiting}
+	if !slices.Equal(got, []nodereport.ChildUsage{want}) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/agent/childreport"
+	"github.com/selfware/selfware/internal/process/runner"
 )
 
 // This file serves what children report about themselves, and the results of their health
@@ -46,19 +46,20 @@ func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]
 	}
 	list := []apitype.Says{}
 	for _, p := range s.node.Live() {
-		r := childreport.FromProcess(p)
-		if (in.Path == "" || r.Path == in.Path) && in.mayShow(r.Path) && r.HasText() {
-			list = append(list, saysOf(r, s.cfg.Self.Name))
+		says := saysOf(p, s.cfg.Self.Name)
+		hasText := says != apitype.Says{Path: says.Path, Node: says.Node, PID: says.PID}
+		if (in.Path == "" || says.Path == in.Path) && in.mayShow(says.Path) && hasText {
+			list = append(list, says)
 		}
 	}
 	return &answer[[]apitype.Says]{s.replicaIndex(), list}, nil
 }
 
-// saysOf converts a child's report to the type that the API returns.
-func saysOf(r childreport.Report, node string) apitype.Says {
+// saysOf returns the texts that /v1/says shows for a process or a function of this node.
+func saysOf(p runner.Process, node string) apitype.Says {
 	return apitype.Says{
-		Path: r.Path, Node: node, PID: r.PID, Status: r.Status, NotReady: r.NotReady, NotEnforced: r.NotEnforced,
-		Health: r.Health, Severity: r.Severity, Reason: r.Reason, Hooks: r.Hooks, Waiting: cmp.Or(r.Waiting, r.StartupFailure),
+		Path: p.Name, Node: node, PID: p.PID, Status: p.Status, NotReady: p.NotReady, NotEnforced: p.NotEnforced,
+		Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks, Waiting: cmp.Or(p.Waiting, p.StartupFailure),
 	}
 }
 

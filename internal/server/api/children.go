@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -69,7 +69,7 @@ type childList struct {
 	*stateReader
 	q        apitype.ChildQuery
 	words    []string
-	usage    map[string]usage.Sample
+	usage    map[string]nodereport.Sample
 	worst    map[string]view.Severity
 	restarts map[string]int
 }
@@ -156,7 +156,7 @@ func (l *childList) matchesQuery(t *core.Tree, c core.Inspected) bool {
 	}
 	state := string(st.Phase)
 	if sleep := l.usage[st.Node].Sleep; len(sleep) > 0 && st.Phase == tree.PhaseRunning {
-		if full, _ := t.Child(c.Path()); usage.FindSleep(sleep, c.Path(), uint64(full.Epoch)).IsAsleep() {
+		if full, _ := t.Child(c.Path()); nodereport.FindSleep(sleep, c.Path(), uint64(full.Epoch)).IsAsleep() {
 			state = apitype.StatusAsleep
 		}
 	}
@@ -217,7 +217,7 @@ func (l *childList) addToTotals(t *core.Tree, c core.Inspected, sum *childTotals
 		return
 	}
 	all := l.usage[c.Node()].Children
-	if i, ok := slices.BinarySearchFunc(all, c.Path(), func(u usage.ChildUsage, path string) int { return strings.Compare(u.Path, path) }); ok {
+	if i, ok := slices.BinarySearchFunc(all, c.Path(), func(u nodereport.ChildUsage, path string) int { return strings.Compare(u.Path, path) }); ok {
 		sum.cpu, sum.memory, sum.limit = sum.cpu+all[i].CPU, sum.memory+all[i].Memory, all[i].MemoryLimit
 	}
 }

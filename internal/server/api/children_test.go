@@ -9,15 +9,15 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 )
 
 func TestPageOfChildren(t *testing.T) {
 	w := shopWorld(t, 1, func(c *setup) {
-		c.Usage = func() *usage.Sample {
-			return &usage.Sample{Children: []usage.ChildUsage{{Path: "pay/b", CPU: 1, Memory: 5}, {Path: "shop/store", CPU: 0.5, Memory: 7}}}
+		c.Usage = func() *nodereport.Sample {
+			return &nodereport.Sample{Children: []nodereport.ChildUsage{{Path: "pay/b", CPU: 1, Memory: 5}, {Path: "shop/store", CPU: 0.5, Memory: 7}}}
 		}
 	})
 	cl := w.nodes[0].client(t)

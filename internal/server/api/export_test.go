@@ -5,11 +5,11 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 // RecordUsage adds a sample to the history, so that a test need not wait for the next one.
-func (s *Server) RecordUsage(sample *usage.Sample) { s.usageHistory.Record(sample) }
+func (s *Server) RecordUsage(sample *nodereport.Sample) { s.usageHistory.Record(sample) }
 
 // AsLocalRoot returns a request that comes from root over the node's socket.
 func AsLocalRoot(r *http.Request) *http.Request {

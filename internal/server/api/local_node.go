@@ -9,11 +9,11 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/process/runner"
 	"github.com/selfware/selfware/internal/process/runner/logs"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/internal/wire/execstream"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 )
@@ -67,7 +67,7 @@ type Children interface {
 // Monitoring is the part of LocalNode for usage, problems and metrics.
 type Monitoring interface {
 	// Usage measures this node and its children.
-	Usage() *usage.Sample
+	Usage() *nodereport.Sample
 	// Disks reports the full disks of this node.
 	Disks() diskreport.NodeDisks
 	// Network reports the faults of the network of this node's containers.

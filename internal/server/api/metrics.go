@@ -15,8 +15,8 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/leader/heartbeat"
 	"github.com/selfware/selfware/internal/leader/notify"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -256,7 +256,7 @@ func (s *Server) writeOwnMetrics(w *metrics.Writer) {
 	w.Put(metrics.Notifications, float64(s.notifier.Sent.Load()), "sent")
 	w.Put(metrics.Notifications, float64(s.notifier.Failed.Load()), "failed")
 	own := s.ownUsage(true)
-	writeChildMetrics(w, filterChildren(own.Children, func(c *usage.ChildUsage) bool { return c.Waiting == "" }))
+	writeChildMetrics(w, filterChildren(own.Children, func(c *nodereport.ChildUsage) bool { return c.Waiting == "" }))
 	writeSleepMetrics(w, own.Sleep)
 }
 
@@ -264,18 +264,18 @@ func (s *Server) writeOwnMetrics(w *metrics.Writer) {
 var childSeries = []struct {
 	family *metrics.Family
 	summed bool
-	value  func(*usage.ChildUsage) (float64, bool)
+	value  func(*nodereport.ChildUsage) (float64, bool)
 }{
-	{metrics.ChildCPU, false, func(c *usage.ChildUsage) (float64, bool) { return c.CPUSeconds, true }},
-	{metrics.ChildThrottled, false, func(c *usage.ChildUsage) (float64, bool) { return c.Throttled, c.CPULimit > 0 }},
-	{metrics.ChildMemory, true, func(c *usage.ChildUsage) (float64, bool) { return float64(c.Memory), true }},
-	{metrics.ChildMemoryLimit, false, func(c *usage.ChildUsage) (float64, bool) { return float64(c.MemoryLimit), c.MemoryLimit > 0 }},
-	{metrics.ChildProcesses, true, func(c *usage.ChildUsage) (float64, bool) { return float64(c.Processes), true }},
-	{metrics.ChildStart, false, func(c *usage.ChildUsage) (float64, bool) { return float64(c.Started.Unix()), true }},
+	{metrics.ChildCPU, false, func(c *nodereport.ChildUsage) (float64, bool) { return c.CPUSeconds, true }},
+	{metrics.ChildThrottled, false, func(c *nodereport.ChildUsage) (float64, bool) { return c.Throttled, c.CPULimit > 0 }},
+	{metrics.ChildMemory, true, func(c *nodereport.ChildUsage) (float64, bool) { return float64(c.Memory), true }},
+	{metrics.ChildMemoryLimit, false, func(c *nodereport.ChildUsage) (float64, bool) { return float64(c.MemoryLimit), c.MemoryLimit > 0 }},
+	{metrics.ChildProcesses, true, func(c *nodereport.ChildUsage) (float64, bool) { return float64(c.Processes), true }},
+	{metrics.ChildStart, false, func(c *nodereport.ChildUsage) (float64, bool) { return float64(c.Started.Unix()), true }},
 }
 
 // sortBySiblings returns the children with the fewest siblings first, so that a large pool cannot take the series of all others.
-func sortBySiblings[T usage.ChildUsage | usage.Sleep](children []T, pathOf func(*T) string) []T {
+func sortBySiblings[T nodereport.ChildUsage | nodereport.Sleep](children []T, pathOf func(*T) string) []T {
 	counts := make(map[string]int)
 	for i := range children {
 		counts[path.Dir(pathOf(&children[i]))]++
@@ -285,9 +285,9 @@ func sortBySiblings[T usage.ChildUsage | usage.Sleep](children []T, pathOf func(
 	})
 }
 
-func writeChildMetrics(w *metrics.Writer, all []usage.ChildUsage) {
+func writeChildMetrics(w *metrics.Writer, all []nodereport.ChildUsage) {
 	if len(all) > maxChildSeries {
-		all = sortBySiblings(all, func(c *usage.ChildUsage) string { return c.Path })
+		all = sortBySiblings(all, func(c *nodereport.ChildUsage) string { return c.Path })
 	}
 	for _, series := range childSeries {
 		sums := make(map[string]float64)

@@ -10,10 +10,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -87,12 +87,12 @@ func TestScrapeOfTenThousandChildren(t *testing.T) {
 }
 
 func TestSeriesOfChildrenAreBounded(t *testing.T) {
-	var sample usage.Sample
+	var sample nodereport.Sample
 	for i := range 2003 {
-		sample.Children = append(sample.Children, usage.ChildUsage{Path: fmt.Sprint("shop/", i), Memory: 10, MemoryLimit: 20, CPU: 0.5})
+		sample.Children = append(sample.Children, nodereport.ChildUsage{Path: fmt.Sprint("shop/", i), Memory: 10, MemoryLimit: 20, CPU: 0.5})
 	}
-	sample.Children = append(sample.Children, usage.ChildUsage{Path: "wiki/db", Memory: 7, MemoryLimit: 20})
-	w := newWorld(t, 2, func(c *setup) { c.Usage = func() *usage.Sample { return &sample } })
+	sample.Children = append(sample.Children, nodereport.ChildUsage{Path: "wiki/db", Memory: 7, MemoryLimit: 20})
+	w := newWorld(t, 2, func(c *setup) { c.Usage = func() *nodereport.Sample { return &sample } })
 	page := w.nodes[0].scrape("/metrics?node=n2", "\nselfware_leads 0\n", "children_unmeasured 4\n", `memory_bytes{tree="shop",path=""} 40`, `cpu_cores{tree="shop"} 2`,
 		`memory_bytes{tree="wiki",path="wiki/db"} 7`)
 	if n := strings.Count(page, "memory_limit_bytes{"); n != 2000 {
@@ -116,9 +116,9 @@ func TestScrapeOfANodeWithoutAVote(t *testing.T) {
 func TestUsageComesFromTheNodeOfAChild(t *testing.T) {
 	var readings atomic.Int32
 	w := newWorld(t, 3, func(c *setup) {
-		c.Usage = func() *usage.Sample {
+		c.Usage = func() *nodereport.Sample {
 			readings.Add(1)
-			return &usage.Sample{Children: []usage.ChildUsage{{Path: "shop/a", Memory: 7}, {Path: "shop/ab", Memory: 9, MemoryLimit: 10}, {Path: "shop/c"}}}
+			return &nodereport.Sample{Children: []nodereport.ChildUsage{{Path: "shop/a", Memory: 7}, {Path: "shop/ab", Memory: 9, MemoryLimit: 10}, {Path: "shop/c"}}}
 		}
 	})
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: statetest.Shop("a", "ab", "c")})

@@ -19,7 +19,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/agent/childreport"
 	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
@@ -157,13 +156,10 @@ func nodeReports(figures []apitype.NodeUsage) map[string]problems.NodeReport {
 	for _, u := range figures {
 		r := problems.NodeReport{
 			Pressure: u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault,
-			Disks: u.Disks, Network: u.Network, Notices: u.Notices, Traffic: u.Traffic,
+			Disks: u.Disks, Network: u.Network, Notices: u.Notices, Traffic: u.Traffic, Children: u.Children, At: u.At,
 		}
 		if u.Machine.DiskWrites >= minDiskWrites {
 			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))
-		}
-		for _, c := range u.Children {
-			r.Children = append(r.Children, childreport.ForView(c, u.At))
 		}
 		all[u.ID] = r
 	}

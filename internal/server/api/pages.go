@@ -21,9 +21,9 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/server/web"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 // This file serves the dashboard to browsers, with the same host checks and the same rights as for all
@@ -232,8 +232,8 @@ func (s pageSource) Moment() web.Moment {
 	return web.Moment{Machine: s.machineFor(k), Now: s.ClusterTime(), Reports: s.collectReports(k)}
 }
 
-func (s pageSource) Usage(ctx context.Context, children bool) map[string]usage.Sample {
-	all := make(map[string]usage.Sample)
+func (s pageSource) Usage(ctx context.Context, children bool) map[string]nodereport.Sample {
+	all := make(map[string]nodereport.Sample)
 	for _, u := range s.Server.Usage(ctx, children, pageUsageWait) {
 		all[u.ID] = u.Sample
 	}

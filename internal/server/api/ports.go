@@ -17,10 +17,10 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/naming"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -30,7 +30,7 @@ type Relay interface {
 	Addresses() []link.Address
 	Labels(own map[string]string) map[string]string
 	Ask(context.Context, relay.Request) (map[string]relay.Usage, error)
-	ListSleep() []usage.Sleep
+	ListSleep() []nodereport.Sleep
 }
 
 // Target is an entry for the service discovery of Prometheus (http_sd_configs).

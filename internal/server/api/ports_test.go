@@ -13,16 +13,16 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/wire/link"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/spec"
 )
 
 // fakeRelay listens for shop/web:http alone.
 type fakeRelay struct{ net.Listener }
 
-func (fakeRelay) ListSleep() []usage.Sleep { return nil }
+func (fakeRelay) ListSleep() []nodereport.Sleep { return nil }
 
 func (r fakeRelay) Addresses() []link.Address {
 	at := r.Addr().(*net.TCPAddr).Port

@@ -15,13 +15,13 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/leader"
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/storage/mirror/steps"
 	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/internal/wire/execstream"
 	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 )
@@ -53,7 +53,7 @@ type setup struct {
 	Live         func() []runner.Process
 	Reload       func(context.Context, string) (string, error)
 	Exec         func(context.Context, tree.Ref, execstream.Command) (execstream.Process, error)
-	Usage        func() *usage.Sample
+	Usage        func() *nodereport.Sample
 	Disks        func() diskreport.NodeDisks
 	Notices      []notice.Notice
 	MirrorReport func(node string, mirrorID uint64) (steps.Report, bool)
@@ -90,7 +90,7 @@ func (m *member) newServer(opts ...option) (*api.Server, error) {
 		Exec: func(context.Context, tree.Ref, execstream.Command) (execstream.Process, error) {
 			return nil, errNoProcesses
 		},
-		Usage:        func() *usage.Sample { return new(usage.Sample) },
+		Usage:        func() *nodereport.Sample { return new(nodereport.Sample) },
 		MirrorReport: func(string, uint64) (steps.Report, bool) { return steps.Report{}, false },
 		RepairMirror: func(context.Context, string) (string, error) { return "", errNoMirrors },
 	}
@@ -184,7 +184,7 @@ func (n fakeNode) MoreHosts() []string           { return n.setup.MoreHosts() }
 func (n fakeNode) Certificate() *tls.Certificate { return n.setup.Certificate() }
 func (n fakeNode) HasKeys() bool                 { return n.setup.HasKeys() }
 func (n fakeNode) Live() []runner.Process        { return n.setup.Live() }
-func (n fakeNode) Usage() *usage.Sample          { return n.setup.Usage() }
+func (n fakeNode) Usage() *nodereport.Sample     { return n.setup.Usage() }
 func (n fakeNode) Disks() diskreport.NodeDisks   { return n.setup.Disks() }
 
 func (fakeNode) LogNames(context.Context, string) ([]string, error) { return nil, nil }

@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -32,7 +32,7 @@ type sleepCache struct {
 // sleepFetch is a request for the sleepers of a node. The other fields may be read once done is closed.
 type sleepFetch struct {
 	done    chan struct{}
-	list    []usage.Sleep
+	list    []nodereport.Sleep
 	err     error
 	expires time.Time
 }
@@ -62,7 +62,7 @@ func (p *stateReader) maySleep(c tree.Status) bool {
 }
 
 // ownSleep returns the runs of this node that have been asleep, sorted by path.
-func (s *Server) ownSleep() []usage.Sleep {
+func (s *Server) ownSleep() []nodereport.Sleep {
 	if s.cfg.Relay == nil {
 		return nil
 	}
@@ -116,7 +116,7 @@ func (s *Server) addSleep(ctx context.Context, children ...*apitype.ChildStatus)
 	lists := s.collectSleep(ctx, slices.DeleteFunc(s.measuredNodes(), func(n fsm.Node) bool { return !hosts[n.Name] }))
 	for _, c := range children {
 		list, hasAnswered := lists[c.Node]
-		switch run := usage.FindSleep(list, c.Path, c.Epoch); {
+		switch run := nodereport.FindSleep(list, c.Path, c.Epoch); {
 		case run != nil:
 			c.PID, c.Asleep, c.AsleepSince, c.Wakes = run.PID, run.IsAsleep(), run.AsleepSince, run.Wakes
 		case !hasAnswered:
@@ -126,14 +126,14 @@ func (s *Server) addSleep(ctx context.Context, children ...*apitype.ChildStatus)
 }
 
 // collectSleep returns the result of ownSleep on each node that answers in time, by the node's name.
-func (s *Server) collectSleep(ctx context.Context, nodes []fsm.Node) map[string][]usage.Sleep {
+func (s *Server) collectSleep(ctx context.Context, nodes []fsm.Node) map[string][]nodereport.Sleep {
 	ctx, cancel := context.WithTimeout(ctx, sleepWait)
 	defer cancel()
 	fetches := make(map[string]*sleepFetch)
 	for i := range nodes {
 		fetches[nodes[i].Name] = s.startSleepFetch(&nodes[i])
 	}
-	lists := make(map[string][]usage.Sleep)
+	lists := make(map[string][]nodereport.Sleep)
 	for name, f := range fetches {
 		select {
 		case <-f.done:
@@ -175,7 +175,7 @@ func (s *Server) startSleepFetch(n *fsm.Node) *sleepFetch {
 	return f
 }
 
-func (s *Server) fetchSleep(n *fsm.Node) ([]usage.Sleep, error) {
+func (s *Server) fetchSleep(n *fsm.Node) ([]nodereport.Sleep, error) {
 	if n.ID == s.cfg.Self.ID {
 		return s.ownSleep(), nil
 	}
@@ -185,7 +185,7 @@ func (s *Server) fetchSleep(n *fsm.Node) ([]usage.Sleep, error) {
 }
 
 // writeSleepMetrics writes the metrics of the runs that have been asleep.
-func writeSleepMetrics(w *metrics.Writer, all []usage.Sleep) {
+func writeSleepMetrics(w *metrics.Writer, all []nodereport.Sleep) {
 	asleep := make(map[string]float64)
 	for i := range all {
 		name := tree.TreeName(all[i].Path)
@@ -198,7 +198,7 @@ func writeSleepMetrics(w *metrics.Writer, all []usage.Sleep) {
 	for _, name := range sortedKeys(asleep) {
 		w.Put(metrics.ChildrenAsleep, asleep[name], name)
 	}
-	all = sortBySiblings(all, func(s *usage.Sleep) string { return s.Path })
+	all = sortBySiblings(all, func(s *nodereport.Sleep) string { return s.Path })
 	all = all[:min(len(all), maxChildSeries)]
 	for i := range all {
 		w.Flag(metrics.ChildAsleep, all[i].IsAsleep(), tree.TreeName(all[i].Path), all[i].Path)

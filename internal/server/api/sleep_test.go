@@ -9,24 +9,24 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 )
 
 // sleepyRelay reports the runs that list returns.
 type sleepyRelay struct {
 	fakeRelay
-	list func() []usage.Sleep
+	list func() []nodereport.Sleep
 }
 
-func (r sleepyRelay) ListSleep() []usage.Sleep { return r.list() }
+func (r sleepyRelay) ListSleep() []nodereport.Sleep { return r.list() }
 
 func TestStatusAsksTheNodesWhoIsAsleep(t *testing.T) {
 	relay, _ := withRelay(t)
-	var asleep atomic.Pointer[usage.Sleep]
+	var asleep atomic.Pointer[nodereport.Sleep]
 	w := newWorld(t, 3, func(c *setup) {
-		c.Relay = sleepyRelay{relay, func() []usage.Sleep { return []usage.Sleep{*cmp.Or(asleep.Load(), new(usage.Sleep))} }}
+		c.Relay = sleepyRelay{relay, func() []nodereport.Sleep { return []nodereport.Sleep{*cmp.Or(asleep.Load(), new(nodereport.Sleep))} }}
 	})
 	shop := statetest.Shop("asleep", "awake", "unknown")
 	for i := range shop.Children {
@@ -38,7 +38,7 @@ func TestStatusAsksTheNodesWhoIsAsleep(t *testing.T) {
 	w.start("shop/awake", w.nodes[1], 12)
 	w.start("shop/unknown", w.nodes[2], 13)
 	w.nodes[2].set(func() { w.nodes[2].down = true })
-	asleep.Store(&usage.Sleep{Path: "shop/asleep", Epoch: uint64(w.epoch("shop/asleep")), AsleepSince: time.Now(), Wakes: 3})
+	asleep.Store(&nodereport.Sleep{Path: "shop/asleep", Epoch: uint64(w.epoch("shop/asleep")), AsleepSince: time.Now(), Wakes: 3})
 	var got []string
 	for _, c := range must(w.nodes[0].client(t).Tree(t.Context(), "shop"))(t).Children {
 		status, _ := c.ShownStatus()

@@ -16,10 +16,9 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/agent/childreport"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 type usageInput struct {
@@ -54,8 +53,8 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]apityp
 	for i := range list {
 		list[i].Stores, list[i].Disks, list[i].Network, list[i].Notices = nil, diskreport.NodeDisks{}, netmap.Faults{}, nil
 		list[i].Traffic = nil
-		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
-		list[i].Sleep = slices.DeleteFunc(slices.Clone(list[i].Sleep), func(run usage.Sleep) bool { return !in.mayShow(run.Path) || !in.includesPath(run.Path) })
+		list[i].Children = filterChildren(list[i].Children, func(c *nodereport.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
+		list[i].Sleep = slices.DeleteFunc(slices.Clone(list[i].Sleep), func(run nodereport.Sleep) bool { return !in.mayShow(run.Path) || !in.includesPath(run.Path) })
 	}
 	return &answer[[]apitype.NodeUsage]{nodes.Index, list}, nil
 }
@@ -97,7 +96,7 @@ func aliveNodes(v fsm.View) (nodes []fsm.Node) {
 	return nodes
 }
 
-func filterChildren(all []usage.ChildUsage, keep func(*usage.ChildUsage) bool) (kept []usage.ChildUsage) {
+func filterChildren(all []nodereport.ChildUsage, keep func(*nodereport.ChildUsage) bool) (kept []nodereport.ChildUsage) {
 	for i := range all {
 		if keep(&all[i]) {
 			kept = append(kept, all[i])
@@ -111,11 +110,11 @@ func (s *Server) ownUsage(all bool) apitype.NodeUsage {
 	traffic := s.ownTraffic()
 	u := apitype.NodeUsage{Sample: *s.node.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
 	u.Disks, u.Network = s.node.Disks(), s.node.Network()
-	u.Notices = slices.Concat(s.node.Notices(), u.Notices, s.heartbeatNotices(), s.receiverNotices(), childreport.MemoryNotices(u.Sample))
+	u.Notices = slices.Concat(s.node.Notices(), u.Notices, s.heartbeatNotices(), s.receiverNotices(), memoryNotices(u.Sample))
 	if all {
 		u.Sleep = s.ownSleep()
 	} else {
-		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)
+		u.Children = filterChildren(u.Children, (*nodereport.ChildUsage).Notable)
 	}
 	return u
 }
@@ -245,8 +244,8 @@ func (s *Server) fetchUsage(n *fsm.Node, all bool) apitype.NodeUsage {
 	}
 	u := got[0]
 	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { // a node may report only on its own children
-		u.Children = filterChildren(u.Children, func(c *usage.ChildUsage) bool { return v.Where()[c.Path] == n.ID })
-		u.Sleep = slices.DeleteFunc(u.Sleep, func(run usage.Sleep) bool { return v.Where()[run.Path] != n.ID })
+		u.Children = filterChildren(u.Children, func(c *nodereport.ChildUsage) bool { return v.Where()[c.Path] == n.ID })
+		u.Sleep = slices.DeleteFunc(u.Sleep, func(run nodereport.Sleep) bool { return v.Where()[run.Path] != n.ID })
 	})
 	return u
 }

@@ -8,16 +8,16 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 )
 
 func TestUsageHistoryFollowsAChildThatMoves(t *testing.T) {
 	w := newWorld(t, 3)
 	for i, m := range w.nodes {
-		m.server.RecordUsage(&usage.Sample{
-			At: time.Now(), Machine: usage.MachineUsage{Memory: int64(901 + i)}, Children: []usage.ChildUsage{{Path: "shop/a", CPU: float64(71 + i)}},
+		m.server.RecordUsage(&nodereport.Sample{
+			At: time.Now(), Machine: nodereport.MachineUsage{Memory: int64(901 + i)}, Children: []nodereport.ChildUsage{{Path: "shop/a", CPU: float64(71 + i)}},
 		})
 	}
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: statetest.Shop("a")})

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 )
 
 const (
@@ -66,7 +66,7 @@ func (s *series) add(p storedPoint) {
 func (s *series) lastSecond() uint32 { return s.points[len(s.points)-1].second }
 
 // Record adds a sample. It ignores a sample that it already has.
-func (r *Recorder) Record(sample *usage.Sample) {
+func (r *Recorder) Record(sample *nodereport.Sample) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !sample.At.After(r.last) {
@@ -77,7 +77,7 @@ func (r *Recorder) Record(sample *usage.Sample) {
 	}
 	second := uint32(sample.At.Sub(r.first) / time.Second)
 	r.machine.add(storedPoint{second, float32(sample.Machine.CPU), float32(sample.Machine.Memory)})
-	var newChildren []*usage.ChildUsage
+	var newChildren []*nodereport.ChildUsage
 	for i := range sample.Children {
 		c := &sample.Children[i]
 		switch s := r.byPath[c.Path]; {
@@ -98,7 +98,7 @@ func (r *Recorder) Record(sample *usage.Sample) {
 
 // addChildUsage adds a point. c.CPU covers only the time since anybody last read the meter, so the average over the
 // whole interval is computed from the counter if the run is still the same.
-func (s *series) addChildUsage(c *usage.ChildUsage, second uint32, elapsed time.Duration) {
+func (s *series) addChildUsage(c *nodereport.ChildUsage, second uint32, elapsed time.Duration) {
 	cpu := c.CPU
 	if elapsed > 0 && s.started.Equal(c.Started) {
 		cpu = max(0, c.CPUSeconds-s.cpuSeconds) / elapsed.Seconds()

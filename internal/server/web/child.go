@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/problems"
-	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -125,7 +125,7 @@ func (p *page) pidOf(st tree.Status, program *tree.Program) int {
 	return st.PID
 }
 
-func formatMemoryUsage(u *usage.ChildUsage) string {
+func formatMemoryUsage(u *nodereport.ChildUsage) string {
 	if u.MemoryLimit > 0 {
 		return formatMiB(u.Memory) + " of " + formatMiB(u.MemoryLimit)
 	}
@@ -235,7 +235,7 @@ func wasLastKilledAtOwnLimit(history []tree.Decision) bool {
 
 // proposeMemoryLimit suggests a limit 50 % above the peak. For a child that was killed at its limit, the
 // limit counts as the peak, whatever its current run uses.
-func proposeMemoryLimit(u *usage.ChildUsage, killed bool) (peak, limit string) {
+func proposeMemoryLimit(u *nodereport.ChildUsage, killed bool) (peak, limit string) {
 	const step = 16 << 20
 	if u == nil || u.MemoryPeak == 0 {
 		return "", ""

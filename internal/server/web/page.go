@@ -18,7 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/base/lazyregexp"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/process/usage"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -38,7 +38,7 @@ type page struct {
 	v      fsm.View
 	names  naming.Names
 	list   view.Overview
-	usage  map[string]usage.Sample
+	usage  map[string]nodereport.Sample
 	worst  map[string]shape // by path: the worst problem of it, or below it
 
 	rights       access.Rights
@@ -218,9 +218,9 @@ func (p *page) formatTime(t time.Time) stamp {
 func (p *page) formatAge(since time.Duration) string { return view.Span(p.moment.Now - since) }
 
 // usageOf returns the usage of a worker, or nil if it is not known.
-func (p *page) usageOf(st tree.Status) *usage.ChildUsage {
+func (p *page) usageOf(st tree.Status) *nodereport.ChildUsage {
 	all := p.usage[st.Node].Children
-	i, found := slices.BinarySearchFunc(all, st.Path, func(c usage.ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
+	i, found := slices.BinarySearchFunc(all, st.Path, func(c nodereport.ChildUsage, path string) int { return cmp.Compare(c.Path, path) })
 	if !found || st.Phase != tree.PhaseRunning && st.Phase != tree.PhaseStarting || p.sleepOf(st).IsAsleep() {
 		return nil
 	}
@@ -228,11 +228,11 @@ func (p *page) usageOf(st tree.Status) *usage.ChildUsage {
 }
 
 // sleepOf returns what the node of a running worker says about its sleep. It returns nil if the worker has not slept.
-func (p *page) sleepOf(st tree.Status) *usage.Sleep {
+func (p *page) sleepOf(st tree.Status) *nodereport.Sleep {
 	if st.Phase != tree.PhaseRunning {
 		return nil
 	}
-	return usage.FindSleep(p.usage[st.Node].Sleep, st.Path, uint64(st.Epoch))
+	return nodereport.FindSleep(p.usage[st.Node].Sleep, st.Path, uint64(st.Epoch))
 }
 
 // urlWithParam returns the URL of this page with one query parameter changed.

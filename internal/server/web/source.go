@@ -10,9 +10,9 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/preview"
 	"github.com/selfware/selfware/internal/problems"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/wire/action"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/view"
 )
 
@@ -22,7 +22,7 @@ type Source interface {
 	Moment() Moment
 	Overview(ctx context.Context, rights access.Rights) view.Overview
 	// Usage returns the usage by node id. If children is true, it includes all children.
-	Usage(ctx context.Context, children bool) map[string]usage.Sample
+	Usage(ctx context.Context, children bool) map[string]nodereport.Sample
 	Log(ctx context.Context, q LogQuery) ([]LogLine, error)
 	DryRun(ctx context.Context, rights access.Rights, a view.Action) (view.Preview, error)
 	// Do carries out an action, and says what was done.
@@ -98,7 +98,7 @@ func (o Offline) Overview(_ context.Context, rights access.Rights) (list view.Ov
 }
 
 // Usage implements Source.
-func (Offline) Usage(context.Context, bool) map[string]usage.Sample { return nil }
+func (Offline) Usage(context.Context, bool) map[string]nodereport.Sample { return nil }
 
 // errNotMeasured is the error of a Source that has no history of usage at all.
 var errNotMeasured = errors.New("only running nodes measure the use of processor and memory")

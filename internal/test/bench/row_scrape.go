@@ -17,11 +17,11 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/leader"
 	"github.com/selfware/selfware/internal/process/runner"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/wire/diskreport"
 	"github.com/selfware/selfware/internal/wire/link"
 	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/spec"
 	core "github.com/selfware/selfware/tree"
@@ -106,7 +106,7 @@ func (n idleNode) Peers() []api.RaftServer   { return []api.RaftServer{{ID: n.id
 func (idleNode) Suspects() map[string]string { return nil }
 func (idleNode) HasKeys() bool               { return false }
 func (idleNode) Live() []runner.Process      { return nil }
-func (idleNode) Usage() *usage.Sample        { return new(usage.Sample) }
+func (idleNode) Usage() *nodereport.Sample   { return new(nodereport.Sample) }
 func (idleNode) Disks() diskreport.NodeDisks { return diskreport.NodeDisks{} }
 func (idleNode) Network() netmap.Faults      { return netmap.Faults{} }
 func (idleNode) Notices() []notice.Notice    { return nil }

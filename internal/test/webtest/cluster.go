@@ -17,10 +17,10 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/cli/simulate"
 	"github.com/selfware/selfware/internal/problems"
-	"github.com/selfware/selfware/internal/process/usage"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/server/web"
 	"github.com/selfware/selfware/internal/test/oldspec"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -172,11 +172,11 @@ func (c *Cluster) Log(_ context.Context, q web.LogQuery) ([]web.LogLine, error) 
 }
 
 // Usage implements web.Source.
-func (c *Cluster) Usage(_ context.Context, children bool) map[string]usage.Sample {
-	all, m := make(map[string]usage.Sample), c.State()
+func (c *Cluster) Usage(_ context.Context, children bool) map[string]nodereport.Sample {
+	all, m := make(map[string]nodereport.Sample), c.State()
 	m.Machine.View(func(v fsm.View) {
 		for i, n := range v.Nodes() {
-			all[n.ID] = usage.Sample{Machine: usage.MachineUsage{
+			all[n.ID] = nodereport.Sample{Machine: nodereport.MachineUsage{
 				CPU: 1.7 - 0.4*float64(i), Cores: 8, MemoryTotal: 16 << 30, Memory: int64(3400-700*i) << 20, Pressure: 0.01 * float64(i),
 				DiskP99: max(0.003, m.Reports.Nodes[n.ID].DiskP99.Seconds()), DiskWrites: 100,
 			}}
@@ -185,7 +185,7 @@ func (c *Cluster) Usage(_ context.Context, children bool) map[string]usage.Sampl
 			return
 		}
 		for _, path := range slices.Sorted(maps.Keys(v.Where())) {
-			u, s := usage.ChildUsage{Path: path, CPU: float64(len(path)%7) / 23, Memory: int64(len(path)) * 17 << 20}, all[v.Where()[path]]
+			u, s := nodereport.ChildUsage{Path: path, CPU: float64(len(path)%7) / 23, Memory: int64(len(path)) * 17 << 20}, all[v.Where()[path]]
 			if p := v.Tree(tree.TreeName(path)).Program(path); p != nil && p.Resources != nil {
 				u.MemoryLimit = p.Resources.Memory
 			}

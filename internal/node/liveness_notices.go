@@ -1,4 +1,4 @@
-package childreport
+package node
 
 import (
 	"slices"
@@ -12,8 +12,8 @@ import (
 // maxLivenessNotices leaves room for the other notices of a node whose children all fail.
 const maxLivenessNotices = notice.MaxPerNode / 2
 
-// LivenessNotices lists the children that are being stopped as unhealthy, and then those whose liveness check only warns.
-func LivenessNotices(all []runner.Process) []notice.Notice {
+// livenessNotices lists the children that are being stopped as unhealthy, and then those whose liveness check only warns.
+func livenessNotices(all []runner.Process) []notice.Notice {
 	var stopping, warned []notice.Notice
 	for _, p := range all {
 		ref, isChild := agent.ParseKey(p.Key)
@@ -23,8 +23,8 @@ func LivenessNotices(all []runner.Process) []notice.Notice {
 		case p.Severity == string(health.Warning):
 			n.Kind, n.Detail = notice.LivenessFailing, p.Reason
 			warned = append(warned, n)
-		case p.Unready != "": // otherwise it is a function that does not return after an ordinary stop
-			n.Kind, n.Detail = notice.Unhealthy, p.Unready
+		case p.NotReady != "": // otherwise it is a function that does not return after an ordinary stop
+			n.Kind, n.Detail = notice.Unhealthy, p.NotReady
 			stopping = append(stopping, n)
 		}
 	}

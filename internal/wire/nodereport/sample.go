@@ -1,4 +1,4 @@
-package usage
+package nodereport
 
 import "time"
 
@@ -7,7 +7,7 @@ type Sample struct {
 	At       time.Time    `json:"at,omitzero" doc:"When it was read, by the clock of the node"`
 	Machine  MachineUsage `json:"machine,omitzero"`
 	Children []ChildUsage `json:"children,omitempty" doc:"By path"`
-	// Sleep is not measured, so a Meter leaves it empty.
+	// Sleep is not measured, so usage.Meter leaves it empty.
 	Sleep []Sleep `json:"sleep,omitempty" doc:"The workers with idle that have been asleep in their current run, by path"`
 }
 
@@ -42,41 +42,7 @@ type ChildUsage struct {
 	Processes   int       `json:"processes"`
 	Tasks       int       `json:"tasks,omitempty" doc:"Processes and threads, if they have a limit"`
 	TaskLimit   int       `json:"task_limit,omitempty"`
-	NotEnforced string    `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
-	NotReady    string    `json:"not_ready,omitempty" doc:"Why its readiness check fails, or why it is being stopped as unhealthy"`
-	ReadyUntil  time.Time `json:"ready_until,omitzero" doc:"When it stopped being ready, by the clock of its node"`
-	ClosedPort  string    `json:"closed_port,omitempty" doc:"A TCP port on which it does not listen, although it is up"`
-	ClosedSince time.Time `json:"closed_since,omitzero" doc:"When the port was first found closed, by the clock of its node"`
-	HasListened bool      `json:"has_listened,omitempty" doc:"With closed_port: it has listened earlier in this run"`
-	Waiting     string    `json:"waiting,omitempty" doc:"Why its start waits for its files or volumes. Then it has no process, and started is when the wait began"`
-}
-
-// Run is a child that runs, or that waits for its files or volumes.
-type Run struct {
-	Path        string
-	PID         int
-	Started     time.Time
-	NotEnforced string
-	NotReady    string
-	ReadyUntil  time.Time
-	ClosedPort  string
-	HasListened bool
-	Waiting     string
-}
-
-// copyFacts copies what the node knows about the run without measuring it.
-func (c *ChildUsage) copyFacts(r Run, now time.Time) {
-	c.NotEnforced = r.NotEnforced
-	c.NotReady = r.NotReady
-	c.ReadyUntil = r.ReadyUntil
-	switch {
-	case r.ClosedPort == "":
-		c.ClosedSince = time.Time{}
-	case c.ClosedPort == "":
-		c.ClosedSince = now
-	}
-	c.ClosedPort = r.ClosedPort
-	c.HasListened = r.HasListened
+	ChildFacts
 }
 
 // Fullness returns the fraction of its memory limit or of its task limit that the child uses, whichever
@@ -91,13 +57,5 @@ func (c *ChildUsage) Fullness() (share float64) {
 	return share
 }
 
-// NoLongerReady reports whether the child's readiness check fails after it has passed in this run.
-func (c *ChildUsage) NoLongerReady() bool { return !c.ReadyUntil.IsZero() }
-
-// Notable reports whether the child is close to a limit, has a limit that is not enforced, fails its
-// readiness check, has a closed port, or waits for its files or volumes.
-func (c *ChildUsage) Notable() bool {
-	hasLimitProblem := c.NotEnforced != "" || c.Fullness() >= 0.8
-	isUnready := c.NoLongerReady() || c.NotReady != ""
-	return hasLimitProblem || isUnready || c.ClosedPort != "" || c.Waiting != ""
-}
+// Notable reports whether the child is close to a limit, or has any of the ChildFacts.
+func (c *ChildUsage) Notable() bool { return c.Fullness() >= 0.8 || c.ChildFacts != ChildFacts{} }
