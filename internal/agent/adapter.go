@@ -70,7 +70,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 		Argv: p.Argv, Env: l.Env, EnvFile: p.EnvFile, Dir: p.Dir,
 		MoreEnvFiles: p.MoreEnvFiles, EnvInherit: p.EnvInherit, Resources: (*runner.Resources)(p.Resources),
 		User: p.User, Group: p.Group, Umask: p.Umask, Secrets: l.Secrets,
-		Sandbox:    runner.Sandbox{NoNewPrivs: p.NoNewPrivs, Capabilities: (*runner.Only)(p.Capabilities), Writes: (*runner.Only)(p.Writes)},
+		Sandbox:    runner.Sandbox{NoNewPrivs: p.NoNewPrivs, Capabilities: p.Capabilities, Writes: p.Writes},
 		StopSignal: p.StopSignal, Grace: p.Grace, MinUptime: p.MinUptime, Exclusive: l.Exclusive, LeaseOnly: l.LeaseOnly, Notify: p.Notify, Tail: l.Tail,
 	}
 	s.ComposeEnv, s.EitherEnvFormat, s.SignalsFirst = p.ComposeEnv, p.EitherEnvFormat, p.SignalsFirst

@@ -25,18 +25,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork}
 	c.Init, c.SignalsFirst, c.CapabilitiesForRoot = p.Container.Init, p.Container.SignalsFirst, p.Container.CapabilitiesForRoot
 	c.ReadOnly, c.UnsetEnv = p.Container.ReadOnly, p.Container.UnsetEnv
-	if len(p.Container.SecretAccess) > 0 {
-		c.SecretAccess = make(map[string]oci.FileAccess)
-	}
-	for file, access := range p.Container.SecretAccess { // order-free: a copy
-		c.SecretAccess[file] = oci.FileAccess(access)
-	}
-	if len(p.Container.EmptyScratch) > 0 {
-		c.EmptyScratch = make(map[string]oci.EmptyFolder)
-	}
-	for path, folder := range p.Container.EmptyScratch { // order-free: a copy
-		c.EmptyScratch[path] = oci.EmptyFolder(folder)
-	}
+	c.SecretAccess, c.EmptyScratch = p.Container.SecretAccess, p.Container.EmptyScratch
 	if e := p.Container.Entrypoint; e != nil {
 		c.Entrypoint, c.SetsEntrypoint = e.List, true
 	}

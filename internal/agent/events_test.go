@@ -148,7 +148,7 @@ func TestSpecOf(t *testing.T) {
 	want := runner.Spec{
 		Key: "shop/api@5", Name: "shop/api", Argv: p.Argv, Env: []string{"A=b"}, EnvFile: "env", Dir: "/srv", Secrets: secrets,
 		User: "u", Group: "g", Umask: &umask, Limits: map[string]runner.Limit{"nofile": {Soft: 10, Hard: 1<<64 - 1}},
-		NoNewPrivs: true, Capabilities: &runner.Only{List: []string{"chown"}}, Writes: &runner.Only{List: []string{"d"}},
+		NoNewPrivs: true, Capabilities: &tree.Only{List: []string{"chown"}}, Writes: &tree.Only{List: []string{"d"}},
 		StopSignal: "SIGINT", Grace: time.Second, MinUptime: time.Minute, Exclusive: true, LeaseOnly: true, Notify: true, Tail: true, IsWake: true, Paused: true,
 		Probe:     &runner.Probe{TCP: "t", HTTP: "h", GRPC: "g", Exec: []string{"e"}, Notify: true, Interval: 1, Timeout: 2, StartTimeout: 3, SuccessThreshold: 4},
 		Readiness: &runner.Readiness{TCP: "t", HTTP: "h", GRPC: "g", Exec: []string{"e"}, Interval: 1, Timeout: 2, FailureThreshold: 3, SuccessThreshold: 4},

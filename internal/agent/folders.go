@@ -90,7 +90,7 @@ func addFoldersToSpec(s *runner.Spec, f *claim.Folders) {
 		s.Dir = filepath.Join(f.ProgramFolder(), s.Dir)
 	}
 	if s.Writes != nil {
-		s.Writes = &runner.Only{List: slices.Concat(s.Writes.List, f.VolumePaths())}
+		s.Writes = &tree.Only{List: slices.Concat(s.Writes.List, f.VolumePaths())}
 	}
 	if s.Writes != nil && len(f.Scratch) > 0 {
 		s.Writes.List = append(s.Writes.List, f.ScratchFolder())
@@ -142,7 +142,7 @@ func CheckProgram(r *runner.Runner, p *tree.Program, f *claim.Folders) error {
 		return r.Check(s)
 	}
 	if s.Writes != nil {
-		s.Writes = &runner.Only{List: slices.DeleteFunc(slices.Clone(s.Writes.List), hasVariable)}
+		s.Writes = &tree.Only{List: slices.DeleteFunc(slices.Clone(s.Writes.List), hasVariable)}
 	}
 	s.EnvFile, s.MoreEnvFiles = "", slices.DeleteFunc(slices.Clone(p.EnvFiles()), isUnknown)
 	if isUnknown(s.Dir) {

@@ -1,6 +1,9 @@
 package oci
 
-import "github.com/selfware/selfware/internal/wire/netmap"
+import (
+	"github.com/selfware/selfware/internal/wire/netmap"
+	"github.com/selfware/selfware/tree"
+)
 
 // Container says how a program runs from an image. A value is never modified once it is shared. The keeper stores it
 // for the next agent, so the field names must not change.
@@ -13,7 +16,7 @@ type Container struct {
 	// Scratch lists folders that must exist and be writable, but need not outlive the run.
 	Scratch []string `json:",omitempty"`
 	// EmptyScratch has the paths in Scratch that hide what the image has there.
-	EmptyScratch map[string]EmptyFolder `json:",omitempty"`
+	EmptyScratch map[string]tree.EmptyFolder `json:",omitempty"`
 	// ReadOnly keeps the container from changing its image, outside Scratch and the image's volumes.
 	ReadOnly bool `json:",omitempty"`
 	// UnsetEnv names variables of the image that the processes do not get.
@@ -34,7 +37,7 @@ type Container struct {
 	// CapabilitiesForRoot is as in Process.
 	CapabilitiesForRoot bool `json:",omitempty"`
 	// SecretAccess has the owner and the mode of some files in SecretsPath, by name.
-	SecretAccess map[string]FileAccess `json:",omitempty"`
+	SecretAccess map[string]tree.FileAccess `json:",omitempty"`
 	// Aliases maps further host names to IP addresses or to the paths of children, for the name server.
 	Aliases map[string]string `json:",omitempty"`
 	// Access says which ports of other trees the container uses.
@@ -44,20 +47,6 @@ type Container struct {
 	Child string `json:",omitempty"`
 	// Joins says that the command runs in the container of Child. Otherwise it gets a container of its own.
 	Joins bool `json:",omitempty"`
-}
-
-// FileAccess is tree.FileAccess.
-type FileAccess struct {
-	Owner, Group string `json:",omitempty"`
-	Mode         int    `json:",omitempty"`
-}
-
-// EmptyFolder is tree.EmptyFolder.
-type EmptyFolder struct {
-	UID, GID, Mode *int  `json:",omitempty"`
-	InMemory       bool  `json:",omitempty"`
-	Size           int64 `json:",omitempty"`
-	Exec, ReadOnly bool  `json:",omitempty"`
 }
 
 // Mount is a folder or a file of the machine that appears inside a container.

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/wire/layout"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file mounts the scratch folders that are in memory. The node does that itself, because runc 1.1 would replace the mode of a
@@ -17,7 +18,7 @@ import (
 const tmpfsPrefix = "tmpfs-"
 
 // mountTmpfs mounts an empty tmpfs that belongs to the root of containers.
-func mountTmpfs(point string, f EmptyFolder) error {
+func mountTmpfs(point string, f tree.EmptyFolder) error {
 	flags := uintptr(unix.MS_NOSUID | unix.MS_NODEV)
 	if !f.Exec {
 		flags |= unix.MS_NOEXEC

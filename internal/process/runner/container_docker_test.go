@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/wire/execstream"
 	"github.com/selfware/selfware/internal/wire/layout"
+	"github.com/selfware/selfware/tree"
 )
 
 func TestInitReapsOrphansAndPassesOnTheStopSignal(t *testing.T) {
@@ -66,7 +67,7 @@ func TestOwnersOfSecretsAndOutputInAContainer(t *testing.T) {
 	g := newRig(t, Config{Store: s})
 	spec := s.spec(`cd /run/secrets; su -s /bin/sh app -c 'echo $(stat -c "%a %U" a b c) >/dev/stdout'`)
 	spec.Secrets.Files = map[string][]byte{"a": nil, "b": nil, "c": nil}
-	spec.Container.SecretAccess = map[string]oci.FileAccess{"b": {Mode: 0o400}, "c": {Owner: "app", Mode: 0o640}}
+	spec.Container.SecretAccess = map[string]tree.FileAccess{"b": {Mode: 0o400}, "c": {Owner: "app", Mode: 0o640}}
 	if got, want := g.run(spec), "444 root 400 root 640 app\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -153,7 +154,7 @@ func TestCapabilitiesForRootGiveOtherUsersNone(t *testing.T) {
 	}{{"of-image", "", true, none}, {"numbered", "1234", true, none}, {"root", "root", true, chown}, {"for-all", "", false, chown}} {
 		spec := s.spec(script + "; exec sleep 1000")
 		spec.Key, spec.Name, spec.User = c.key, c.key, c.user
-		spec.Capabilities, spec.Container.CapabilitiesForRoot = &Only{List: []string{"chown"}}, c.forRoot
+		spec.Capabilities, spec.Container.CapabilitiesForRoot = &tree.Only{List: []string{"chown"}}, c.forRoot
 		g.start(spec)
 		g.wait(c.key, Up)
 		if got := strings.TrimSpace(g.output(c.key, "stdout", nil)); got != c.want {
@@ -175,7 +176,7 @@ func TestEmptyScratchFoldersHideTheImageAndHaveTheirOwnerAndMode(t *testing.T) {
 	})
 	spec := s.spec("touch /home/app/own /pub/inner/own; echo $(stat -c %u:%g:%a /home/app /new /pub /pub/inner /given) $(find /home/app /pub /kept -type f)")
 	spec.Container.Scratch = []string{"/home/app", "/new", "/pub", "/pub/inner", "/given", "/kept"}
-	spec.Container.EmptyScratch = map[string]oci.EmptyFolder{
+	spec.Container.EmptyScratch = map[string]tree.EmptyFolder{
 		"/home/app": {Mode: new(0o700)}, "/new": {}, "/pub": {GID: new(7)}, "/given": {UID: new(5), GID: new(6), Mode: new(0o2750)},
 	}
 	g := newRig(t, Config{Store: s})
@@ -193,7 +194,7 @@ func TestScratchFolderInMemoryHasItsOptions(t *testing.T) {
 		for d in keys bin2; do printf '#!/bin/sh\necho runs' >/$d/x; chmod +x /$d/x; /$d/x 2>/dev/null || echo refused; done
 		touch /hidden/x 2>/dev/null || echo read-only`)
 	spec.Container.Scratch = []string{"/keys", "/bin2", "/hidden"}
-	spec.Container.EmptyScratch = map[string]oci.EmptyFolder{
+	spec.Container.EmptyScratch = map[string]tree.EmptyFolder{
 		"/keys": {InMemory: true, Size: 1 << 20, UID: new(5), Mode: new(0o700)}, "/bin2": {InMemory: true, Exec: true}, "/hidden": {InMemory: true, ReadOnly: true},
 	}
 	g := newRig(t, Config{Store: s})

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/process/exechelper"
+	"github.com/selfware/selfware/tree"
 )
 
 // Sandbox takes away permissions that the child's user would otherwise have. The zero value restricts
@@ -17,16 +18,11 @@ type Sandbox struct {
 	NoNewPrivs bool `json:",omitempty"`
 	// Capabilities lists all capabilities that the child has, in lower case and without CAP_, even if
 	// its user is not root. Nil means the capabilities of its user.
-	Capabilities *Only `json:",omitempty"`
+	Capabilities *tree.Only `json:",omitempty"`
 	// Writes lists the files and folders in which the child may change something (landlock(7)). Relative
 	// paths start at its working directory. Nil means wherever its user may write. A list implies
 	// NoNewPrivs. It does not restrict changes of mode, owner, extended attributes or times.
-	Writes *Only `json:",omitempty"`
-}
-
-// Only is a list of everything that is allowed. It may be empty.
-type Only struct {
-	List []string `json:"list,omitempty"`
+	Writes *tree.Only `json:",omitempty"`
 }
 
 func (s Sandbox) isZero() bool { return !s.NoNewPrivs && s.Capabilities == nil && s.Writes == nil }

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/tree"
 )
 
 // status returns a line of /proc/self/status of a child.
@@ -26,7 +27,7 @@ func (g *rig) status(s Spec, key string) string {
 func TestCapabilities(t *testing.T) {
 	need.Root(t)
 	g := newRig(t, Config{})
-	bind, none := &Only{List: []string{"net_bind_service"}}, &Only{}
+	bind, none := &tree.Only{List: []string{"net_bind_service"}}, &tree.Only{}
 	for _, c := range []struct {
 		name string
 		spec Spec
@@ -67,7 +68,7 @@ func TestWrites(t *testing.T) {
 	}
 	script := `cat out/kept; echo x >/dev/null && echo null; echo y >in/new && mkdir in/sub && rm in/new && echo in
 echo z >out/new; echo z >>out/kept; rm -f out/kept; mkdir out/sub; mv out/kept in/; true`
-	got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Writes: &Only{List: []string{"in"}}})
+	got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Writes: &tree.Only{List: []string{"in"}}})
 	if got != "kept\nnull\nin\n" {
 		t.Errorf("it says %q", got)
 	}
@@ -84,7 +85,7 @@ func TestWritesOfAFile(t *testing.T) {
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "log"), "old\n", 0o644)
 	script := `echo new >log && cat log; echo x >other; rm -f log; true`
-	if got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Writes: &Only{List: []string{"log"}}}); got != "new\n" {
+	if got := g.run(Spec{Argv: []string{"sh", "-c", script}, Dir: dir, Writes: &tree.Only{List: []string{"log"}}}); got != "new\n" {
 		t.Errorf("it says %q", got)
 	}
 	left, err := os.ReadDir(dir)
@@ -106,7 +107,7 @@ func TestHelperFailures(t *testing.T) {
 		want  string
 		unfit bool
 	}{
-		{"exec", Spec{Argv: []string{empty}, Writes: &Only{}}, isEmpty, true},
+		{"exec", Spec{Argv: []string{empty}, Writes: &tree.Only{}}, isEmpty, true},
 		{"as", Spec{Argv: []string{empty}, Limits: map[string]Limit{"as": {64 << 20, 64 << 20}}}, isEmpty, true},
 		{"data", Spec{Argv: []string{empty}, Limits: map[string]Limit{"data": {8 << 20, 8 << 20}}}, isEmpty, true},
 		{"nproc", Spec{Argv: []string{empty}, Limits: map[string]Limit{"nproc": {1, 1}}}, isEmpty, true},
@@ -115,7 +116,7 @@ func TestHelperFailures(t *testing.T) {
 			`cannot start "true": cannot set its nofile limit: operation not permitted`, false,
 		},
 		{
-			"rule", Spec{Argv: []string{"true"}, Limits: map[string]Limit{"nofile": {5, 5}}, Writes: &Only{}},
+			"rule", Spec{Argv: []string{"true"}, Limits: map[string]Limit{"nofile": {5, 5}}, Writes: &tree.Only{}},
 			`cannot start "true": cannot restrict what it may do: populating ruleset for "/dev/null" with access {write_file`, true,
 		},
 	} {

@@ -26,6 +26,11 @@ const (
 )
 
 // Spec says what to run, for one process of a child.
+//
+// A note stores it under Go's field names, which a runner of another version matches without regard to case. So Spec can
+// use a type of package tree only if that type's JSON differs by case alone. Probe, Readiness, Liveness, Resources, Hook and
+// logs.Settings have fields of two words, which tree joins with an underscore. Limit writes Unlimited as a number that
+// does not fit into tree.Limit.
 type Spec struct {
 	Key     string   // unique among the processes that have not ended; chosen by the caller
 	Name    string   // slash-separated path of the child, and of its log folder
