@@ -41,14 +41,6 @@ type loginInput struct {
 	Body apitype.Login
 }
 
-func (s *Server) addAccessRoutes() {
-	addRoute(s, read, access.Admin, newGetOperation("access", "/v1/access", "access", "List who may use the API"), s.getAccess)
-	addRoute(s, once, access.Admin, newOperation(http.MethodPut, "grant", "/v1/access/{name}", "access", "Grant or change access to the API; the previous credential is revoked"), s.grantAccess)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "ungrant", "/v1/access/{name}", "access", "Revoke access to the API"), s.revokeAccess)
-	addRoute(s, write, access.None, newOperation(http.MethodPost, "login", "/v1/login", "access", "Exchange a login token (invitation) for a credential, over TLS or on the same machine"), s.handleLogin)
-	addRoute(s, read, access.None, newGetOperation("rights", "/v1/login", "access", "Get the rights of the caller"), s.getRights)
-}
-
 // apiAddresses returns the API address of each node, with the leader's first. It skips worker nodes and
 // nodes that have left.
 func (p *stateReader) apiAddresses() []string {

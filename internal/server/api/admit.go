@@ -27,13 +27,12 @@ const maxRightsQueries = 32
 // admitRequest returns the capacity share that serves a request. If the caller may not use the route, it
 // writes the refusal and returns nil.
 func (s *Server) admitRequest(w http.ResponseWriter, r *http.Request, from shares) *share {
-	_, pattern := s.mux.Handler(r)
-	if pattern == "" {
+	need, hasRoute := s.router.ruleFor(r)
+	if !hasRoute {
 		s.refuseUnadmitted(w, r, noSuchRoute(r))
 		return nil
 	}
-	need := s.ruleOf(pattern)
-	rights, err := s.rightsOnArrival(r, need, !acceptsStale(r, need.kind))
+	rights, err := s.rightsOnArrival(r, need, !need.acceptsStale(r))
 	if need.role == access.None {
 		return s.shareFor(r, from, rights, err)
 	}
@@ -44,7 +43,7 @@ func (s *Server) admitRequest(w http.ResponseWriter, r *http.Request, from share
 	switch {
 	case p == nil:
 		return s.shareFor(r, from, rights, nil)
-	case p.Code == apitype.CodeNoLeader && pattern == "GET "+string(metrics.NodePage) && r.URL.RawQuery == "":
+	case p.Code == apitype.CodeNoLeader && r.URL.Path == string(metrics.NodePage) && r.URL.RawQuery == "":
 		s.answerUnadmitted(w, r, s.leaderOnlyMetrics(r))
 	default:
 		s.refuseUnadmitted(w, r, p)
@@ -83,8 +82,8 @@ func (s *Server) rightsOnArrival(r *http.Request, need routeRule, wait bool) (ac
 		return access.Rights{Role: access.Admin, Name: c.Account}, nil
 	case need.role == access.None:
 		return s.locallyKnownRights(ctx, lacksGrants)
-	case isForwarded(r), !lacksGrants && (answeredHere || acceptsStale(r, need.kind)):
-		return s.callerRights(r, need.kind)
+	case isForwarded(r), !lacksGrants && (answeredHere || need.acceptsStale(r)):
+		return s.callerRights(r, need)
 	case lacksGrants && answeredHere && !isRemote(c):
 		return access.Of(nil, c, 0)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
@@ -15,13 +14,6 @@ import (
 
 type exportBackupInput struct {
 	Name string `path:"name" maxLength:"300" doc:"Name of the backup, with its slashes as %2F" example:"shop/pgdata@17"`
-}
-
-func (s *Server) addBackupExportRoute() {
-	export := newGetOperation("export-backup", "/v1/backups/{name}/archive", "volumes", "Get the data of a backup as a tar archive")
-	export.Description = "If the export fails after it has begun, the connection is broken."
-	export.Responses = rawResponse(tarType, "The archive")
-	addRoute(s, bulk, access.Admin, export, s.exportBackup)
 }
 
 func (s *Server) exportBackup(ctx context.Context, in *exportBackupInput) (*huma.StreamResponse, error) {

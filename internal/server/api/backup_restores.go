@@ -3,12 +3,10 @@ package api
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/audit"
@@ -43,15 +41,6 @@ type cancelRestoreInput struct {
 	Written
 	ID     uint64 `path:"id" doc:"Id of the restore"`
 	Volume string `query:"volume" required:"true" maxLength:"256" doc:"One of its volumes" example:"shop/pgdata"`
-}
-
-func (s *Server) addRestoreOfVolumesRoutes() {
-	begin := newOperation(http.MethodPost, "restore-backup", "/v1/backups/{name}/restore", "volumes", "Begin to restore a backup, with all volumes of its instant")
-	begin.Description = "The children that use the volumes are stopped and started again. The changes since the backup are lost."
-	addRoute(s, await, access.Admin, begin, s.restoreVolumes)
-	addRoute(s, await, access.Admin, newGetOperation("preview-restore", "/v1/backups/{name}/preview", "volumes", "Say which volumes a restore would replace, and on which node"), s.previewRestore)
-	addRoute(s, read, access.Operate, newGetOperation("volume-restore", "/v1/restores/{id}", "volumes", "Get the progress of a restore of volumes"), s.getVolumeRestore)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "cancel-restore", "/v1/restores/{id}", "volumes", "Cancel a restore of volumes"), s.cancelRestore)
 }
 
 func (s *Server) previewRestore(ctx context.Context, in *RestoreChoice) (*answer[apitype.RestorePreview], error) {

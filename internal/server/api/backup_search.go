@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/paths"
@@ -21,12 +19,6 @@ import (
 
 // backupSearchInput needs rights for all trees, because restic runs with the file's settings and the node's own rights.
 type backupSearchInput struct{ File }
-
-func (s *Server) addBackupSearchRoute() {
-	search := newOperation(http.MethodPost, "search-backups", "/v1/backups/search", "volumes", "List the backups that other clusters have made of the new volumes of a tree file")
-	search.Description = "A volume is new if it does not exist, or began empty within the last week. The list has the last backup of each earlier volume."
-	addRoute(s, await, access.Admin, search, s.searchBackups)
-}
 
 func (s *Server) searchBackups(ctx context.Context, in *backupSearchInput) (*answer[apitype.Backups], error) {
 	file, err := parseTreeFile("tree.yaml", in.RawBody)

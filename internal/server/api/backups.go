@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
@@ -41,15 +39,6 @@ func (in *backupsInput) includes(volume string) bool {
 type backupInput struct {
 	Written
 	Name string `path:"name" maxLength:"300" doc:"Name of the backup, with its slashes as %2F" example:"shop/pgdata@17"`
-}
-
-func (s *Server) addBackupRoutes() {
-	list := newGetOperation("backups", "/v1/backups", "volumes", "List the backups of volumes, on nodes and in repositories")
-	addRoute(s, await, access.Operate, list, s.getBackups)
-	addRoute(s, await, access.Admin, newOperation(http.MethodDelete, "remove-backup", "/v1/backups/{name}", "volumes", "Delete a backup: a copy on a node, or a snapshot in a repository"), s.removeBackup)
-	s.addRestoreOfVolumesRoutes()
-	s.addBackupExportRoute()
-	s.addBackupSearchRoute()
 }
 
 func (s *Server) getBackups(ctx context.Context, in *backupsInput) (*answer[apitype.Backups], error) {

@@ -29,11 +29,6 @@ const (
 // it is kept in memory, and must not read it after it has returned.
 func bulkBodyOf(ctx context.Context) io.Reader { return requestInfoOf(ctx).body }
 
-// rawRequest describes a request body that is not JSON, for the OpenAPI document.
-func rawRequest(contentType, what string) *huma.RequestBody {
-	return &huma.RequestBody{Description: what, Content: map[string]*huma.MediaType{contentType: {}}}
-}
-
 // bulkAnswer returns an answer whose body is written by write. If write fails before it has written anything, the
 // client gets the error. If it fails later, the connection is broken, so that the client notices.
 func (s *Server) bulkAnswer(contentType string, write func(io.Writer) error) *huma.StreamResponse {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/process/runner"
@@ -15,13 +14,6 @@ import (
 // This file serves what children report about themselves, and the results of their health
 // checks. These are not replicated: they may change many times a second, and no decision
 // depends on them. The node that runs a child keeps its last report and is asked for it.
-
-func (s *Server) addChildReportRoutes() {
-	route := newGetOperation("says", "/v1/says", "children", "Get the status texts and health of workers from the node where they run")
-	route.Description = "Covers one worker, or all workers on a node that report a status or have a liveness check. " +
-		"Empty if it does not run, or reports nothing. This is not replicated: if the node cannot be reached, the answer is an error."
-	addRoute(s, read, access.View, route, s.getChildReports)
-}
 
 type saysInput struct {
 	Asked

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/core"
@@ -22,10 +21,6 @@ const maxExplainedPerPage = 5
 type childrenInput struct {
 	Asked
 	apitype.ChildQuery
-}
-
-func (s *Server) addChildrenRoute() {
-	addRoute(s, read, access.View, newGetOperation("children", "/v1/children", "trees", "List children with their CPU and memory use, sorted, filtered and in pages"), s.getChildren)
 }
 
 func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[apitype.ChildPage], error) {

@@ -104,7 +104,7 @@ func TestEveryRouteDeclaresItsRisk(t *testing.T) {
 	for path, operations := range doc.Paths {
 		for method, op := range operations {
 			if (op.Risk == "") != (method == "get") {
-				t.Errorf("%s %s has the risk %q: list exactly the routes that are no GET in routeRisks", method, path, op.Risk)
+				t.Errorf("%s %s has the risk %q: in routes.go, give a risk to exactly the routes that are no GET", method, path, op.Risk)
 			}
 			if op.Risk == "side_effect" && op.OperationID != "repair-volume" {
 				asking = append(asking, op.OperationID)

@@ -40,7 +40,7 @@
 //
 // Root's rights exist only on the unix socket, because the owner of a TCP connection may be a proxy (caller.go).
 //
-// Each route names the role that its caller must have. Each node checks the caller before it reserves
+// Each route names the role that its caller must have (routes.go). Each node checks the caller before it reserves
 // anything for a request (admit.go). The node that answers decides from the replicated state
 // (rights.go), and restricts a caller with rights for one tree to that tree (scope.go,
 // internal/treeinfo/fields). A forwarding node passes on the identity of the caller (caller.go), never

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/fsm"
@@ -55,11 +54,6 @@ func isContainerTrial(r *http.Request) bool {
 type detailsInput struct {
 	OfNode
 	Brief bool `query:"brief" doc:"Only the metrics"`
-}
-
-func (s *Server) addDoctorRoutes() {
-	addRoute(s, read, access.Operate, newGetOperation("doctor", "/v1/nodes/{node}/doctor", "nodes", "Have a node check its machine and test the ports of the other nodes"), s.getDoctorReport)
-	addRoute(s, read, access.Admin, newGetOperation("details", "/v1/nodes/{node}/details", "nodes", "Get the log, goroutines, limits and metrics of a node"), s.getNodeDetails)
 }
 
 // answerOnNode answers with the result of do if this is the requested node, and otherwise redirects the

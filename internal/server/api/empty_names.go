@@ -11,15 +11,10 @@ import (
 // This file refuses requests with empty names at the node that receives them. A route cannot do that, because its input is
 // the same for an empty name as for none.
 
-// filtersSentEmpty has the filters of lists that the command and the Go client of version 0.9 send even if they are not set.
-var filtersSentEmpty = map[string][]string{
-	"/v1/backups": {"volume"}, "/v1/children": {"path", "node"}, "/v1/requests": {"node"}, "/v1/usage": {"path"},
-}
-
 // checkNamesInURL refuses a request with an empty name in its path or its query.
-func checkNamesInURL(r *http.Request) *apitype.Problem {
+func checkNamesInURL(r *http.Request, rule routeRule) *apitype.Problem {
 	query := r.URL.Query()
-	for _, filter := range filtersSentEmpty[r.URL.Path] {
+	for _, filter := range rule.filtersSentEmpty {
 		if query.Get(filter) == "" {
 			query.Del(filter)
 		}
@@ -31,9 +26,8 @@ func checkNamesInURL(r *http.Request) *apitype.Problem {
 }
 
 // checkNamesInBody refuses a request with an empty name in its body.
-func (s *Server) checkNamesInBody(j *bufferedRequest) *apitype.Problem {
-	_, pattern := s.mux.Handler(j.r)
-	if !s.rules[pattern].hasJSONBody || j.kind == restore { // a backup is large, and no names come with it
+func checkNamesInBody(j *bufferedRequest, rule routeRule) *apitype.Problem {
+	if !rule.hasJSONBody || j.kind == restore { // a backup is large, and no names come with it
 		return nil
 	}
 	if err := emptyname.CheckBody(j.body); err != nil {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
@@ -16,12 +15,6 @@ import (
 )
 
 // This file lists the unfinished erasures, and says what the purge of named instances deletes and leaves.
-
-func (s *Server) addErasureRoutes() {
-	list := newGetOperation("erasures", "/v1/erasures", "volumes", "List the unfinished erasures of named instances and snapshots")
-	list.Description = "Only the leader knows why a place is not cleared, so a stale answer may lack the reasons."
-	addRoute(s, read, access.Operate, list, s.getErasures)
-}
 
 func (s *Server) getErasures(ctx context.Context, in *Asked) (*answer[[]apitype.Erasure], error) {
 	progress := s.shipping.ErasureProgress()

@@ -15,23 +15,12 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/eventcode"
 )
 
 const eventBatch = 256 // events written to a stream at once
-
-func (s *Server) addEventRoutes() {
-	addRoute(s, read, access.View, newGetOperation("events", "/v1/events", "events", "List the events after a position, or the latest events"), s.listEvents)
-	stream := newGetOperation("follow-events", "/v1/events/stream", "events", "Stream past and new events as server-sent events")
-	stream.Description = "Each event is a message whose id is INDEX.N and whose data is an Event in JSON. " +
-		"A client that reconnects with Last-Event-ID receives every event exactly once. " +
-		"A message of the type problem, with a Problem as its data, ends the stream."
-	stream.Responses = rawResponse("text/event-stream", "Events, until the client ends it or the leader changes")
-	addRoute(s, follow, access.View, stream, s.streamEvents)
-}
 
 // eventCursor is a position in the event stream: after record n of an entry.
 type eventCursor struct {

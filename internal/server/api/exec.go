@@ -43,15 +43,6 @@ type execInput struct {
 	Body    apitype.Exec
 }
 
-func (s *Server) addExecRoutes() {
-	addRoute(s, read, access.Admin, newGetOperation("exec-target", "/v1/exec", "children", "Choose the running worker or instance in which to run a command"), s.getExecTarget)
-	route := newOperation(http.MethodPost, "exec", "/v1/exec", "children", "Run a command in the environment of a worker, and turn this connection into its input and output")
-	route.Description = "After the answer 101 both sides send frames, which the reference on programs describes. " +
-		"The command is killed when the connection ends. The request is never repeated."
-	route.DefaultStatus = http.StatusSwitchingProtocols
-	addRoute(s, execute, access.Admin, route, s.execInWorker)
-}
-
 func cannotExecError(path, format string, args ...any) *apitype.Problem {
 	return newProblem(http.StatusConflict, apitype.CodeRefused, "cannot run a command in "+path+": "+fmt.Sprintf(format, args...))
 }

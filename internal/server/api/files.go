@@ -9,7 +9,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/storage/fileapi"
@@ -51,35 +50,6 @@ func (in *beginUploadInput) treeOfFiles() string { return in.Name }
 func (in *readBlocksInput) treeOfFiles() string  { return in.Name }
 
 func (in *folderInput) folder() plan.Folder { return plan.Folder{Tree: in.Name, Digest: in.Digest} }
-
-func (s *Server) addFileRoutes() {
-	const files, one = "/v1/trees/{name}/files", "/v1/trees/{name}/files/{digest}"
-	operation := func(method, id, path, summary, request, response string) huma.Operation {
-		op := newOperation(method, id, path, "files", summary)
-		if request != "" {
-			op.RequestBody = rawRequest(binaryType, request)
-		}
-		if response != "" {
-			op.Responses = rawResponse(binaryType, response)
-		}
-		return op
-	}
-	const manifest, blocks = "The manifest of the folder", "A stream of blocks"
-	addRoute(s, read, access.Operate, operation("GET", "files", files, "List the folders of a tree's current revision, and the architectures of the nodes", "", ""), s.getTreeFiles)
-	addRoute(s, bulk, access.Operate, operation("POST", "plan-upload", one+"/plan", "Show what the upload of a folder would send, and which files differ", manifest, ""), s.previewUpload)
-	const deploy = "The tree file and the folders to upload, as JSON"
-	addRoute(s, bulk, access.Operate, operation("POST", "plan-room", files+"/plan-room", "Show which revisions would give way to an upload", deploy, ""), s.planRoom)
-	addRoute(s, bulk, access.Admin, operation("POST", "make-room", files+"/make-room", "Give up old revisions if room for an upload is short", deploy, ""), s.makeRoom)
-	prune := operation("POST", "prune", files+"/prune", "Give up the old revisions whose files take room", "", "")
-	addRoute(s, bulk, access.Admin, prune, s.pruneRevisions)
-	addRoute(s, bulk, access.Admin, operation("GET", "fingerprints", one+"/fingerprints", "Get a short hash of each file of a folder on the leader, to shorten the manifest of the next upload", "", "The fingerprints"), s.getFingerprints)
-	addRoute(s, bulk, access.Admin, operation("PUT", "begin-upload", one+"/manifest", "Begin or resume the upload of a folder, and list the missing blocks", manifest, ""), s.beginUpload)
-	addRoute(s, bulk, access.Admin, operation("POST", "upload-blocks", one+"/blocks", "Upload blocks; after the code conflict, begin the upload again", blocks, ""), s.uploadBlocks)
-	addRoute(s, bulk, access.Admin, operation("POST", "finish-upload", one+"/finish", "Finish the upload of a folder", "", ""), s.finishUpload)
-	addRoute(s, bulk, access.Admin, operation("POST", "stage-files", files+"/stage", "Make nodes fetch uploaded folders, and get their progress; repeat this until it is ready", "", ""), s.stageFiles)
-	addRoute(s, bulk, access.Admin, operation("GET", "manifest", one+"/manifest", "Download the manifest of a folder", "", manifest), s.getManifest)
-	addRoute(s, bulk, access.Admin, operation("POST", "read-blocks", one+"/read", "Download blocks of a folder", "", blocks), s.readBlocks)
-}
 
 // storeProblem converts an error of a node's store into an answer.
 func storeProblem(node string, err error) *apitype.Problem {

@@ -10,9 +10,6 @@ import (
 	"github.com/selfware/selfware/internal/wire/notice"
 )
 
-// heartbeatPath is the route for the URL of the heartbeat, which is a secret.
-const heartbeatPath = notifyPath + "/heartbeat"
-
 type heartbeatInput struct {
 	Written
 	Body apitype.Heartbeat

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/selfware/selfware/access"
@@ -20,13 +19,6 @@ import (
 type instancesInput struct {
 	Written
 	Body apitype.InstanceChange
-}
-
-func (s *Server) addInstanceRoutes() {
-	list := newGetOperation("instances", "/v1/instances", "children", "List the names in a named pool")
-	addRoute(s, read, access.View, list, s.getInstances)
-	change := newOperation(http.MethodPost, "change-instances", "/v1/instances", "children", "Add instances to a named pool, and remove others")
-	addRoute(s, write, access.Operate, change, s.changeInstances)
 }
 
 func (s *Server) getInstances(ctx context.Context, in *PathInput) (*answer[apitype.Instances], error) {

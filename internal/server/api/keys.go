@@ -2,9 +2,7 @@ package api
 
 import (
 	"context"
-	"net/http"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/audit"
@@ -43,13 +41,6 @@ func (s *Server) checkFirstKeys() error {
 	return nil
 }
 
-func (s *Server) addKeyRoutes() {
-	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "rotate", "/v1/rotate", "cluster",
-		"Replace all keys of the cluster, including the join token"), s.rotateKeys)
-	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "set-recovery", "/v1/recovery", "cluster",
-		"Set the recovery code, which decrypts the secrets in backups"), s.setRecovery)
-}
-
 type recoveryInput struct {
 	Written
 	Replace bool `query:"replace" doc:"Replace the code that the cluster has. Without this, a second code is refused"`
@@ -72,12 +63,6 @@ type unlockInput struct {
 	Body struct {
 		Code string `json:"code" doc:"The recovery code"`
 	}
-}
-
-func (s *Server) addLockRoutes() {
-	addRoute(s, once, access.Admin, newOperation(http.MethodPut, "lock", "/v1/lock", "cluster", "Turn the lock on: no disk holds a key that decrypts the secrets"), s.lockSecrets)
-	addRoute(s, once, access.Admin, newOperation(http.MethodDelete, "remove-lock", "/v1/lock", "cluster", "Turn the lock off: each node can decrypt the secrets from its data dir"), s.removeLock)
-	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "unlock", "/v1/unlock", "cluster", "Unlock the cluster with the recovery code, after all voters were down"), s.unlockSecrets)
 }
 
 func (s *Server) lockSecrets(ctx context.Context, in *Written) (*answer[apitype.Done], error) {

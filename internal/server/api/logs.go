@@ -17,7 +17,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
@@ -31,17 +30,6 @@ const (
 	childCheckInterval = 100 * time.Millisecond // the shortest time between two checks that a child is still here
 	lineBatch          = 128 << 10
 )
-
-func (s *Server) addLogRoutes() {
-	route := newGetOperation("logs", "/v1/logs", "children", "Read the output of a worker from the node where it runs or last ran")
-	route.Description = "One LogLine in JSON per line; empty lines keep the connection alive. The last line may be {\"problem\": Problem}. " +
-		"With follow, the answer continues until the child moves to another node; then send the request again. " +
-		"A very long line comes in parts, all but the last with `more`. With details, a text that is not UTF-8 is also in `raw`, in base64."
-	route.Responses = rawResponse("application/x-ndjson", "Log lines")
-	addRoute(s, readLogs, access.Operate, route, s.streamLogs)
-	route = newGetOperation("log-names", "/v1/logs/names", "children", "List the workers at or below a path that have a log on a node, including removed workers")
-	addRoute(s, read, access.Operate, route, s.getLogNames)
-}
 
 type logsInput struct {
 	PathInput

@@ -49,15 +49,6 @@ type ScrapeTarget struct {
 	Labels  map[string]string `json:"labels"`
 }
 
-func (s *Server) addMetricsRoutes() {
-	node := newGetOperation("metrics", string(metrics.NodePage), "monitoring", "Get the metrics of this node and its children")
-	whole := newGetOperation("cluster-metrics", string(metrics.ClusterPage), "monitoring", "Get the metrics of the cluster from this node's copy of the state, even without a leader")
-	node.Responses, whole.Responses = rawResponse("text/plain", "The metrics"), rawResponse("text/plain", "The metrics")
-	addRoute(s, local, access.View, node, s.getNodeMetrics)
-	addRoute(s, local, access.View, whole, s.getClusterMetrics)
-	addRoute(s, local, access.View, newGetOperation("scrape", "/v1/scrape", "monitoring", "List all metrics endpoints, for http_sd_configs of Prometheus"), s.getScrapeTargets)
-}
-
 func (in *Scraped) renderPage(fill func(*metrics.Writer)) *metricsPage {
 	w := metrics.NewWriter(in.Accept)
 	fill(w)
@@ -322,13 +313,6 @@ type monitoring struct {
 	requestTimes [write + 1]metrics.Histogram // by kind
 	notifier     notify.Notifier
 	heartbeats   heartbeat.Sender
-}
-
-func (s *Server) addMonitoringRoutes() {
-	s.addUsageRoutes()
-	s.addUsageHistoryRoute()
-	s.addMetricsRoutes()
-	s.addNotifyRoutes()
 }
 
 // recordRequestTime records the duration of a request that has just ended. Streams are skipped, and the

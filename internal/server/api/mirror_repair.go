@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/audit"
@@ -18,12 +17,6 @@ type repairInput struct {
 	By     string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Name   string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
 	DryRun bool   `query:"dry_run" doc:"Only check that there is room to save the image first. The workers may be running"`
-}
-
-func (s *Server) addRepairRoute() {
-	route := newOperation(http.MethodPost, "repair-volume", "/v1/volumes/{name}/repair", "volumes", "Check and repair the file system of a mirrored volume")
-	route.Description = "Its workers must be stopped. The request lasts as long as the repair."
-	addRoute(s, await, access.Admin, route, s.repairVolume)
 }
 
 func cannotRepairError(name, why string) error {

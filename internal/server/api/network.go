@@ -7,19 +7,12 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
 // This file shows and changes the range from which containers get their addresses, and the setting for their firewalls.
-
-func (s *Server) addNetworkRoutes() {
-	addRoute(s, read, access.View, newGetOperation("network", "/v1/network", "cluster", "Get the range of addresses for containers, and each node's block"), s.getNetwork)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-network", "/v1/network", "cluster", "Change the range from which new containers get their addresses"), s.setNetworkRange)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-network-firewall", "/v1/network/firewall", "cluster", "Turn the rules in DOCKER-USER on or off for containers"), s.setNetworkFirewall)
-}
 
 func (s *Server) getNetwork(ctx context.Context, in *Asked) (*answer[apitype.Network], error) {
 	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.Network, error) { return describeNetwork(p.v), nil })

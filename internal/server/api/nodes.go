@@ -3,9 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
-	"net/http"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/decide"
@@ -24,11 +22,6 @@ type resumeNodeInput struct {
 	Written
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
 	Body apitype.ResumeNode
-}
-
-func (s *Server) addPauseNodeRoutes() {
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "pause-node", "/v1/nodes/{node}/pause", "nodes", "Suspend starts, restarts and moves on a node; what runs keeps running"), s.pauseNode)
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "resume-node", "/v1/nodes/{node}/resume", "nodes", "End the pause of a node, and start what should be running"), s.resumeNode)
 }
 
 func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[apitype.Done], error) {
@@ -78,12 +71,8 @@ type leavingInput struct {
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
 }
 
-func (s *Server) addDrainPreviewRoute() {
-	route := newGetOperation("leaving", "/v1/nodes/{node}/drain", "nodes", "List the children that a drain would move, and which of them fit on no other node")
-	route.Description = "Instances that belong to the node, and children that are paused, are not listed."
-	addRoute(s, read, access.View, route, func(ctx context.Context, in *leavingInput) (*answer[[]apitype.Leaving], error) {
-		return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.Leaving, error) { return p.childrenMovedByDrain(in.Node) })
-	})
+func (s *Server) previewDrain(ctx context.Context, in *leavingInput) (*answer[[]apitype.Leaving], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.Leaving, error) { return p.childrenMovedByDrain(in.Node) })
 }
 
 func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]apitype.Leaving, error) {

@@ -15,25 +15,12 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// notifyPath is the route for notification settings. Its request bodies contain a secret, like those of
-// secretsPath.
-const notifyPath = "/v1/notify"
-
 // receiverTolerance is how long posts may fail before that is a problem. It covers the restart of a receiver.
 const receiverTolerance = 30 * time.Second
 
 type notifyInput struct {
 	Written
 	Body apitype.Notify
-}
-
-func (s *Server) addNotifyRoutes() {
-	addRoute(s, read, access.Admin, newGetOperation("notify", notifyPath, "monitoring", "Get the receiver of notifications, and the state of delivery"), s.getNotify)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a serious problem begins and when it ends"), s.setNotify)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-notify", notifyPath, "monitoring", "Turn notifications off and delete the URL"), s.removeNotify)
-	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "test-notify", notifyPath+"/test", "monitoring", "Post a test message from the leader"), s.testNotify)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-heartbeat", heartbeatPath, "monitoring", "Make the leader request a URL every minute"), s.setHeartbeat)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-heartbeat", heartbeatPath, "monitoring", "Turn the heartbeat off and delete its URL"), s.removeHeartbeat)
 }
 
 func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[apitype.Done], error) {

@@ -31,8 +31,6 @@ import (
 )
 
 const (
-	// problemsPath is the one read that is answered from the node's own replica by default.
-	problemsPath = "/v1/problems"
 	// overviewMaxAge is how long a list of problems is cached.
 	overviewMaxAge = 250 * time.Millisecond
 	// otherNodeTimeout is how long a list of problems waits for answers from other nodes. Late answers
@@ -58,11 +56,6 @@ type problemsInput struct {
 type dryRunInput struct {
 	Asked
 	Body view.Action
-}
-
-func (s *Server) addOverviewRoutes() {
-	addRoute(s, read, access.View, newGetOperation("problems", problemsPath, "cluster", "List the problems of the cluster, with their causes and remedies"), s.getProblems)
-	addRoute(s, read, access.Operate, newOperation(http.MethodPost, "dry-run", "/v1/dry-run", "children", "Show what an action would stop and start, without doing it"), s.dryRun)
 }
 
 func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[view.Overview], error) {

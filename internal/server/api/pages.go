@@ -70,7 +70,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 			return
 		}
 	}
-	s.serveWithinLimits(w, r, k, sh, func(w http.ResponseWriter, j *bufferedRequest) {
+	s.serveWithinLimits(w, r, routeRule{kind: k}, sh, func(w http.ResponseWriter, j *bufferedRequest) {
 		switch r := j.copyForLocal(j.r.Context()); {
 		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
 			s.loginBrowser(w, r)
@@ -88,13 +88,14 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 
 // servePageLocally renders a page from this node's replica, so it also works without a quorum.
 func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
-	rights, p := s.authorizeRequest(r, routeRule{kind: local, role: access.View})
+	need := routeRule{kind: local, role: access.View}
+	rights, p := s.authorizeRequest(r, need)
 	if p != nil {
 		web.Refuse(w, r, s.loginRequiredPage(r, p))
 		return
 	}
 	who := web.Viewer{Rights: rights, Unchanged: func() bool {
-		now, err := s.callerRights(r, local)
+		now, err := s.callerRights(r, need)
 		return err == nil && now == rights && s.hasReplica()
 	}}
 	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), claimedNameKey{}, r.Header.Get(apitype.HeaderBy))), who)
@@ -325,15 +326,16 @@ func (s *Server) callAPI(ctx context.Context, method, uri string, h http.Header,
 	if err != nil {
 		return nil, err
 	}
-	j := &bufferedRequest{kind: s.kindOf(r), r: r}
+	rule, _ := s.router.ruleFor(r)
+	j := &bufferedRequest{kind: rule.kind, r: r}
 	r.Header = h
-	j.stale = acceptsStale(r, j.kind)
+	j.stale = rule.acceptsStale(r)
 	if requestBody != nil {
 		h.Set("Content-Type", "application/json")
 		j.body = requestBody
 	}
 	if j.kind == write {
-		j.setRequestID()
+		j.setRequestID(rule)
 	}
 	out := &bufferedAnswer{header: make(http.Header)}
 	defer func() { // as net/http does for a handler

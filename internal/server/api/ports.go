@@ -44,12 +44,6 @@ type targetsInput struct {
 	Port string `query:"port" maxLength:"32" doc:"Only ports of this name" example:"metrics"`
 }
 
-func (s *Server) addPortRoutes() {
-	addRoute(s, read, access.View, newGetOperation("ports", "/v1/ports", "ports", "List all ports, with their addresses and the instances behind them"), s.getPorts)
-	addRoute(s, read, access.View, newGetOperation("targets", "/v1/targets", "ports", "List the ports as targets for Prometheus (http_sd_configs)"), s.getTargets)
-	s.addRelayRoutes()
-}
-
 func portAddress(a *tree.Address) apitype.PortAddress {
 	return apitype.PortAddress{
 		Name: a.Name, Address: netmap.ClientAddress(a), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp"),

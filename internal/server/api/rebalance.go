@@ -3,11 +3,9 @@ package api
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
@@ -18,11 +16,6 @@ import (
 type rebalanceInput struct {
 	Written
 	Body apitype.Rebalance
-}
-
-func (s *Server) addRebalanceRoute() {
-	route := newOperation(http.MethodPost, "rebalance", "/v1/rebalance", "children", "Spread instances that share a node over other nodes")
-	addRoute(s, write, access.Operate, route, s.rebalance)
 }
 
 func (s *Server) rebalance(ctx context.Context, in *rebalanceInput) (*answer[apitype.Rebalanced], error) {

@@ -40,20 +40,6 @@ type connectInput struct {
 // bareStatus is an answer without a body.
 type bareStatus struct{ Status int }
 
-func (s *Server) addRelayRoutes() {
-	const muxPath, documentedPath = "/v1/ports/{path...}", "/v1/ports/{path}/health"
-	health := newGetOperation("port-health", muxPath, "ports", "Check whether a connection to this node would reach a program that is ready: 200 or 503, without a body")
-	health.Description, health.DefaultStatus = "For load balancers. A port without `publish` or `url` requires the role view.", http.StatusOK
-	addRoute(s, local, access.None, health, s.getPortHealth)
-	s.renameOpenAPIPath(muxPath, documentedPath)
-	addRoute(s, local, access.View, newGetOperation("connections", "/v1/connections", "ports", "Count the connected and the waiting clients of each port on this node"), s.getConnections)
-	addRoute(s, local, access.Operate, newGetOperation("check-connect", "/v1/connect", "ports", "Get the port that a POST would connect to, if the caller is allowed to connect"), s.checkConnect)
-	connect := newOperation(http.MethodPost, "connect", "/v1/connect", "ports", "Turn this connection into a tunnel to a port")
-	connect.Description = "After the answer 101 each side sends chunks, as in the chunked coding of HTTP/1.1. A last chunk, without a trailer, ends its direction."
-	connect.DefaultStatus = http.StatusSwitchingProtocols
-	addRoute(s, tunnel, access.Operate, connect, s.openTunnel)
-}
-
 // findAddress returns the first address that matches portName and satisfies prefer, or else the first
 // address that matches portName.
 func (s *Server) findAddress(portName string, prefer func(*link.Address) bool) (found *link.Address, err error) {

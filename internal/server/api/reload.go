@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/cmdline"
@@ -21,13 +20,6 @@ import (
 type reloadInput struct {
 	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Body apitype.Reload
-}
-
-func (s *Server) addReloadRoutes() {
-	addRoute(s, read, access.View, newGetOperation("reloadable", "/v1/reload", "children", "List the workers at and below a path that have `reload`, in start order"), s.getReloadable)
-	route := newOperation(http.MethodPost, "reload", "/v1/reload", "children", "Make one worker read its configuration again, and wait until it has")
-	route.Description = "A reload that fails is refused, with the reason. The request is never repeated, and lasts as long as the reload."
-	addRoute(s, await, access.Operate, route, s.reloadWorker)
 }
 
 func (s *Server) getReloadable(ctx context.Context, in *PathInput) (*answer[[]apitype.Reloadable], error) {

@@ -52,25 +52,25 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, p)
 		return
 	}
-	if p := checkNamesInURL(r); p != nil {
+	rule, _ := s.router.ruleFor(r)
+	if p := checkNamesInURL(r, rule); p != nil {
 		s.refuseUnadmitted(w, r, p)
 		return
 	}
 	dropInternalHeaders(r.Header)
 	r = withClientCaller(r)
-	k := s.kindOf(r)
-	defer s.recordRequestTime(k, time.Now())
+	defer s.recordRequestTime(rule.kind, time.Now())
 	sh := s.admitRequest(w, r, s.capacity.fromClients)
 	if sh == nil {
 		return
 	}
-	s.serveWithinLimits(w, r, k, sh, func(w http.ResponseWriter, j *bufferedRequest) {
-		if p := s.checkNamesInBody(j); p != nil {
+	s.serveWithinLimits(w, r, rule, sh, func(w http.ResponseWriter, j *bufferedRequest) {
+		if p := checkNamesInBody(j, rule); p != nil {
 			writeProblem(w, p)
 			return
 		}
 		if j.kind == write {
-			j.setRequestID()
+			j.setRequestID(rule)
 		}
 		s.serveWithRetries(w, j)
 	})
@@ -86,7 +86,8 @@ func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if sh := s.admitRequest(w, r, s.capacity.fromNodes); sh != nil {
-		s.serveWithinLimits(w, r, s.kindOf(r), sh, func(w http.ResponseWriter, j *bufferedRequest) {
+		rule, _ := s.router.ruleFor(r)
+		s.serveWithinLimits(w, r, rule, sh, func(w http.ResponseWriter, j *bufferedRequest) {
 			s.inner.ServeHTTP(w, j.copyForLocal(j.r.Context()))
 		})
 	}
@@ -94,7 +95,8 @@ func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
 
 // serveWithinLimits runs a request within the time limits, and within its share's limits on number and
 // size.
-func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k requestKind, sh *share, do func(http.ResponseWriter, *bufferedRequest)) {
+func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, rule routeRule, sh *share, do func(http.ResponseWriter, *bufferedRequest)) {
+	k := rule.kind
 	release, p := sh.reserveRequest(r, k)
 	if p != nil {
 		s.refuseUnadmitted(w, r, p)
@@ -104,7 +106,7 @@ func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k req
 	defer keepConnection(r.Context(), sh.admin)()
 	ctx, cancel := s.setTimeLimits(w, r, k)
 	defer cancel()
-	j := &bufferedRequest{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || acceptsStale(r, k)}
+	j := &bufferedRequest{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || rule.acceptsStale(r)}
 	if k == bulk {
 		j.bulk = newBulkConn(w, r)
 		defer j.bulk.endReading()
@@ -119,11 +121,11 @@ func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k req
 }
 
 // acceptsStale reports whether the client accepts an answer from any replica.
-func acceptsStale(r *http.Request, k requestKind) bool {
-	if r.URL.Path == problemsPath {
+func (rule routeRule) acceptsStale(r *http.Request) bool {
+	if rule.staleByDefault {
 		return r.URL.Query().Get("fresh") != "true"
 	}
-	return r.URL.Query().Get("stale") == "true" && k.canBeStale()
+	return r.URL.Query().Get("stale") == "true" && rule.kind.canBeStale()
 }
 
 // canBeStale reports whether any replica may answer this kind of request, if the client allows it.
@@ -188,14 +190,14 @@ func bodyTooLarge(limit int64) *apitype.Problem {
 // setRequestID sets the request id of a write: the client's key, or a new key, followed by a hash of the
 // request. So two different requests with the same key get different ids. A body with secrets or with
 // values to encrypt is not hashed, because the state stores these ids.
-func (j *bufferedRequest) setRequestID() {
+func (j *bufferedRequest) setRequestID(rule routeRule) {
 	key := j.r.Header.Get(apitype.HeaderKey)
 	if key == "" {
 		key = rand.Text()
 	}
 	h := sha256.New()
 	fmt.Fprintf(h, "%s %s\n", j.r.Method, j.r.URL.RequestURI())
-	if !bodyHasSecrets(j.r.URL.Path) && !encryptKey.Match(j.body) {
+	if !rule.secretBody && !encryptKey.Match(j.body) {
 		h.Write(j.body)
 	}
 	j.r.Header.Set(apitype.HeaderKey, key+"."+hex.EncodeToString(h.Sum(nil)[:8]))
@@ -276,12 +278,11 @@ func noSuchRoute(r *http.Request) *apitype.Problem {
 // serveLocally answers a request at this node.
 func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 	s.setCommonHeaders(w.Header())
-	_, pattern := s.mux.Handler(r)
-	if pattern == "" {
+	need, hasRoute := s.router.ruleFor(r)
+	if !hasRoute {
 		writeProblem(w, noSuchRoute(r))
 		return
 	}
-	need := s.ruleOf(pattern)
 	rights, p := s.authorizeRequest(r, need)
 	if p != nil {
 		writeProblem(w, p)
@@ -301,25 +302,7 @@ func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 	if rights.Role == access.View {
 		w = outputRedactor{w}
 	}
-	s.mux.ServeHTTP(w, r.WithContext(ctx))
-}
-
-// routeRule says how the requests of a route are served, and who may send them.
-type routeRule struct {
-	kind requestKind
-	role access.Role // the lowest role that may use the route
-	// wholeCluster is true if a caller with rights for only one tree may not use the route at all.
-	wholeCluster bool
-	hasJSONBody  bool
-}
-
-// ruleOf returns the rule of a route. A route without one is for administrators only.
-func (s *Server) ruleOf(pattern string) routeRule {
-	need, known := s.rules[pattern]
-	if !known {
-		need.role = access.Admin
-	}
-	return need
+	s.router.mux.ServeHTTP(w, r.WithContext(ctx))
 }
 
 // requestKind determines which node answers a request, and whether the request may be repeated.
@@ -370,12 +353,6 @@ func (k requestKind) maxBody() int64 {
 		return apitype.MaxSnapshot
 	}
 	return maxBody
-}
-
-// kindOf returns the kind of a request by its route. Requests without a route are local.
-func (s *Server) kindOf(r *http.Request) requestKind {
-	_, pattern := s.mux.Handler(r)
-	return s.rules[pattern].kind
 }
 
 // Headers between nodes. They are accepted only on the cluster port, whose peers have proven

@@ -14,9 +14,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// restorePath is the route for a restore whose request body contains secrets.
-const restorePath = "/v1/raft/restore"
-
 type restoreInput struct {
 	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Body apitype.Restore

@@ -52,7 +52,7 @@ func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Right
 	if need.role == access.None {
 		return access.Rights{}, nil
 	}
-	rights, err := s.callerRights(r, need.kind)
+	rights, err := s.callerRights(r, need)
 	return rights, s.checkRights(r, need, rights, err)
 }
 
@@ -80,20 +80,18 @@ const loginRequiredText = "this cluster requires a login: run `selfware-node acc
 	"a script sends a credential (`access add NAME --print`) in the Authorization header"
 
 // callerRights returns the rights of a request's caller, from the source that suits the kind of request.
-func (s *Server) callerRights(r *http.Request, k requestKind) (rights access.Rights, err error) {
+func (s *Server) callerRights(r *http.Request, need routeRule) (rights access.Rights, err error) {
 	if given := r.Header.Get(headerHere); given != "" { // the leader has decided
 		return parseRightsHeader(given), nil
 	}
-	if k == tunnel {
-		k = local
-	}
+	answeredHere := need.kind == local || need.kind == tunnel
 	switch {
-	case k == local && !s.hasReplica():
+	case answeredHere && !s.hasReplica():
 		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
 			return access.Of(nil, c, 0)
 		}
 		return s.rightsFromLeader(r.Context())
-	case k == local || acceptsStale(r, k):
+	case answeredHere || need.acceptsStale(r):
 		return s.rightsFromReplica(r.Context())
 	case s.cluster.Leads():
 		return s.rightsFromState(r.Context(), s.cluster.Machine())

@@ -3,10 +3,8 @@ package api
 import (
 	"context"
 	"math"
-	"net/http"
 	"slices"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor/core"
@@ -59,32 +57,23 @@ func listSkipped(t *core.Tree) []string {
 	return paths[:min(len(paths), maxListedPaths)]
 }
 
-// addRolloutRoutes adds the routes that control the update of a tree.
-func (s *Server) addRolloutRoutes() {
-	addRoute(s, read, access.View, newGetOperation("versions", "/v1/trees/{name}/versions", "trees", "List the revisions of a tree file that are kept, and what changed after each"), s.getVersions)
-	addRoute(s, read, access.Operate, newGetOperation("diff", "/v1/trees/{name}/diff", "trees", "Compare two revisions of a tree file"), s.getRevisionDiff)
-	for verb, summary := range map[tree.RolloutVerb]string{
-		tree.RolloutPause:  "Pause the update of a tree, so that no more children are updated",
-		tree.RolloutResume: "Continue the update of a tree that was paused or has halted",
-		tree.RolloutRevert: "Roll a tree back to its previous revision",
-	} {
-		addRoute(s, write, access.Operate, newOperation(http.MethodPost, "rollout-"+string(verb), "/v1/rollout/"+string(verb), "trees", summary),
-			func(ctx context.Context, in *verbInput) (*answer[apitype.Done], error) {
-				if in.Body.Version > 0 && verb != tree.RolloutRevert {
-					return nil, badRequest("only revert takes a version, not %s", verb)
-				}
-				if err := s.checkRolloutAllowed(ctx, verb, in.Body); err != nil {
-					return nil, err
-				}
-				cmd, err := s.commandFor(view.Action{Operation: fsm.VerbRollout + string(verb), Target: in.Body.Path, Version: in.Body.Version})
-				if err != nil {
-					return nil, err
-				}
-				accepted := "rollout " + string(verb) + " of " + in.Body.Path + " is accepted"
-				if verb == tree.RolloutRevert {
-					return s.submitRollback(ctx, in.Written, cmd, accepted)
-				}
-				return s.submitCommand(ctx, in.Written, cmd, accepted)
-			})
+// rolloutHandler returns the handler of the route that pauses, resumes or rolls back the update of a tree.
+func (s *Server) rolloutHandler(verb tree.RolloutVerb) handler[verbInput, answer[apitype.Done]] {
+	return func(ctx context.Context, in *verbInput) (*answer[apitype.Done], error) {
+		if in.Body.Version > 0 && verb != tree.RolloutRevert {
+			return nil, badRequest("only revert takes a version, not %s", verb)
+		}
+		if err := s.checkRolloutAllowed(ctx, verb, in.Body); err != nil {
+			return nil, err
+		}
+		cmd, err := s.commandFor(view.Action{Operation: fsm.VerbRollout + string(verb), Target: in.Body.Path, Version: in.Body.Version})
+		if err != nil {
+			return nil, err
+		}
+		accepted := "rollout " + string(verb) + " of " + in.Body.Path + " is accepted"
+		if verb == tree.RolloutRevert {
+			return s.submitRollback(ctx, in.Written, cmd, accepted)
+		}
+		return s.submitCommand(ctx, in.Written, cmd, accepted)
 	}
 }

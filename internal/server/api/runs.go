@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"net/http"
 	"slices"
 	"time"
 
@@ -32,12 +31,6 @@ type runJobInput struct {
 type runInput struct {
 	PathInput
 	Number int `path:"number" minimum:"1" doc:"Number of the run"`
-}
-
-func (s *Server) addJobRunRoutes() {
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "run-job", "/v1/runs", "children", "Start a run of a job or of a backup now"), s.runJob)
-	addRoute(s, write, access.Operate, newOperation(http.MethodDelete, "cancel-backup", "/v1/runs", "children", "Cancel the runs of a backup that are under way"), s.cancelBackup)
-	addRoute(s, read, access.Operate, newGetOperation("run", "/v1/runs/{number}", "children", "Get one run of a job"), s.getRun)
 }
 
 func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[apitype.JobRun], err error) {

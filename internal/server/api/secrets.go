@@ -4,11 +4,9 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
@@ -29,23 +27,6 @@ type secretValue struct {
 type secretValuesInput struct {
 	Written
 	Body apitype.SecretValues
-}
-
-func (s *Server) addSecretRoutes() {
-	addRoute(s, read, access.View, newGetOperation("secrets", "/v1/secrets", "secrets", "List the names of all secrets, and the workers that use them"), s.getSecrets)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "set-secrets", "/v1/secrets", "secrets", "Set several secrets, all or none; a worker that uses them restarts once"), s.setSecrets)
-	const muxPath, documentedPath = secretsPath + "{name...}", secretsPath + "{name}"
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-secret", muxPath, "secrets", "Set the value of a secret; the workers that use it restart, or receive their on_secret signal"), s.setSecret)
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-secret", muxPath, "secrets", "Remove a secret that is not in use"), s.removeSecret)
-	s.renameOpenAPIPath(muxPath, documentedPath)
-}
-
-// secretsPath is the path prefix of requests about one secret.
-const secretsPath = "/v1/secrets/"
-
-// bodyHasSecrets reports whether the body of a request for this URL path may contain secrets.
-func bodyHasSecrets(path string) bool {
-	return strings.HasPrefix(path+"/", secretsPath) || path == notifyPath || path == heartbeatPath || path == restorePath || path == urlSettingsPath
 }
 
 func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]apitype.Secret], error) {

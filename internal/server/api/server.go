@@ -28,10 +28,9 @@ type Server struct {
 	log      *slog.Logger
 	hosts    map[string]bool
 
-	mux   *http.ServeMux
-	huma  huma.API
-	rules map[string]routeRule // of routes, by pattern
-	inner http.Handler         // answers on this node, or redirects to another node
+	router router
+	huma   huma.API
+	inner  http.Handler // answers on this node, or redirects to another node
 
 	monitoring
 	capacity     capacity
@@ -59,7 +58,7 @@ func New(cluster Cluster, node LocalNode, shipping *leader.Coordinator, cfg Conf
 	cfg.setDefaults()
 	s := &Server{
 		cfg: cfg, cluster: cluster, node: node, shipping: shipping,
-		log: cfg.Logger, hosts: make(map[string]bool), mux: http.NewServeMux(), rules: make(map[string]routeRule),
+		log: cfg.Logger, hosts: make(map[string]bool), router: router{http.NewServeMux(), make(map[string]routeRule)},
 		capacity: newCapacity(cfg.MaxStreams), riskLocks: newTreeLocks(),
 		auth: authState{
 			recency:    replicaRecency{started: time.Now(), comparing: make(chan struct{}, 1)},
@@ -90,9 +89,9 @@ func (s *Server) setUpHuma() {
 	c.Security = []map[string][]string{{"bearer": {}}, {}} // optional, because a caller's account or address may have a role
 	c.DocsPath, c.SchemasPath, c.CreateHooks = "", "", nil
 	c.RejectUnknownQueryParameters = true
-	s.huma = newHuma(s.mux, c)
+	s.huma = newHuma(s.router.mux, c)
 	for _, format := range []string{".json", ".yaml", "-3.0.json", "-3.0.yaml"} {
-		s.rules["GET "+c.OpenAPIPath+format] = routeRule{kind: local, role: access.View}
+		s.router.rules["GET "+c.OpenAPIPath+format] = routeRule{kind: local, role: access.View}
 	}
 }
 

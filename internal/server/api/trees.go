@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
@@ -23,11 +22,6 @@ import (
 type changesInput struct {
 	Written
 	Body apitype.Changes
-}
-
-func (s *Server) addMultiTreeRoutes() {
-	addRoute(s, write, access.Admin, newOperation("POST", "change-trees", "/v1/trees", "trees", "Create, change and delete several trees in one atomic step"), s.changeTrees)
-	addRoute(s, read, access.Operate, newOperation("POST", "plan-trees", "/v1/plans", "trees", "Show what applying several tree files at once would change"), s.planTrees)
 }
 
 func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[apitype.Done], error) {

@@ -3,10 +3,8 @@ package api
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
@@ -18,11 +16,6 @@ import (
 
 // maxTrustNotes limits the notes of one apply about untrusted nodes.
 const maxTrustNotes = 10
-
-func (s *Server) addTrustRoutes() {
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "trust", "/v1/nodes/{node}/trust", "nodes", "Let a worker node get the secrets, volumes and backups of any child"), s.trustNode)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "untrust", "/v1/nodes/{node}/untrust", "nodes", "Give a worker node secrets, volumes and backups only for children that ask for it"), s.untrustNode)
-}
 
 func (s *Server) trustNode(ctx context.Context, in *nodeInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeTrust, Node: &fsm.NodeRef{ID: s.nodeID(in.Node), On: true}}

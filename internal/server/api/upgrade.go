@@ -3,11 +3,9 @@ package api
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
@@ -58,11 +56,6 @@ func (s *Server) pendingUpgrade() *apitype.Upgrade {
 		return nil
 	}
 	return convertUpgrade(u)
-}
-
-func (s *Server) addUpgradeRoutes() {
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "finish-upgrade", "/v1/upgrade/finish", "cluster",
-		"Finish an upgrade: turn on the features of the new version. After that, no node can go back to an older version"), s.finishUpgrade)
 }
 
 func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[apitype.Done], error) {

@@ -15,8 +15,6 @@ import (
 
 // This file changes the settings for all URLs.
 
-const urlSettingsPath = "/v1/urls/settings"
-
 type urlSettingsInput struct {
 	Written
 	Body site.SettingsRequest

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/audit"
@@ -22,17 +21,6 @@ const urlHealthPath = "/v1/urls/health"
 type renewInput struct {
 	Written
 	Host string `path:"host" maxLength:"253" doc:"A host name of a URL" example:"shop.example.com"`
-}
-
-func (s *Server) addURLRoutes() {
-	addRoute(s, read, access.View, newGetOperation("urls", "/v1/urls", "ports", "List all URLs, with their certificates and the requests of the last minute"), s.getURLs)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-url-settings", urlSettingsPath, "ports", "Replace the settings for all URLs"), s.setURLSettings)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "renew-certificate", "/v1/certificates/{host}/renew", "ports", "Order a new certificate for a host now"), s.renewCertificate)
-	addRoute(s, read, access.View, newGetOperation("traffic", "/v1/traffic", "monitoring", "Count the requests for each URL, with their errors and latencies"), s.getTraffic)
-	addRoute(s, read, access.Operate, newGetOperation("requests", "/v1/requests", "children", "Get the last requests for the URLs of a child or a tree, from all nodes"), s.getRequests)
-	health := newGetOperation("urls-health", urlHealthPath, "ports", "Check whether this node should get requests for URLs: 200 or 503, without a body")
-	health.Description, health.DefaultStatus = "For load balancers. It needs no leader, and does not depend on any child.", http.StatusOK
-	addRoute(s, local, access.None, health, s.getURLHealth)
 }
 
 func (s *Server) getURLHealth(ctx context.Context, _ *struct{}) (*bareStatus, error) {

@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/wire/diskreport"
@@ -28,12 +27,6 @@ type usageInput struct {
 	All  bool   `query:"all" doc:"List all children. Without all, path or node, only children at 80 % of a limit, or with a limit that is not enforced, are listed"`
 	// OnlySleep is for other nodes. It measures nothing.
 	OnlySleep bool `query:"only_sleep" hidden:"true"`
-}
-
-func (s *Server) addUsageRoutes() {
-	route := newGetOperation("usage", "/v1/usage", "monitoring", "Get the CPU and memory use of nodes and their children")
-	route.Description = "The figures come from the nodes that are alive, and may be some seconds old."
-	addRoute(s, read, access.View, route, s.getUsage)
 }
 
 func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]apitype.NodeUsage], error) {

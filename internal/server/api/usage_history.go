@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/server/usagehistory"
@@ -20,12 +19,6 @@ type usageHistoryInput struct {
 	Asked
 	Path string `query:"path" maxLength:"8192" doc:"A worker" example:"shop/web/1"`
 	Node string `query:"node" maxLength:"256" doc:"A node, by name or id"`
-}
-
-func (s *Server) addUsageHistoryRoute() {
-	route := newGetOperation("usage-history", "/v1/usage/history", "monitoring", "Get the CPU and memory use of a worker or a node in the last hour")
-	route.Description = "Give either path or node. For a worker, the answer has an entry for each node on which it has recently run."
-	addRoute(s, read, access.View, route, s.getUsageHistory)
 }
 
 // recordUsageHistory samples the usage of this node until the server stops.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
@@ -32,16 +31,6 @@ type importInput struct {
 	Name    string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as they are or as %2F" example:"shop/pgdata"`
 	Node    string `query:"node" maxLength:"256" doc:"Node for the volume, by name or id. The default is its current node, or else a suitable node"`
 	Replace bool   `query:"replace" doc:"Replace the data of an existing volume"`
-}
-
-func (s *Server) addVolumeDataRoutes(muxPath string) {
-	export := newGetOperation("export-volume", muxPath, "volumes", "Get the data of a volume as a tar archive; workers that run on it are frozen for a moment")
-	export.Description = "If the export fails after it has begun, the connection is broken."
-	export.Responses = rawResponse(tarType, "The archive")
-	addRoute(s, bulk, access.Admin, export, s.exportVolume)
-	fill := newOperation(http.MethodPut, "import-volume", muxPath, "volumes", "Fill a volume from a tar archive; its tree need not exist yet")
-	fill.RequestBody = rawRequest(tarType, "The archive")
-	addRoute(s, bulk, access.Admin, fill, s.importVolume)
 }
 
 func (s *Server) exportVolume(ctx context.Context, in *exportInput) (*huma.StreamResponse, error) {

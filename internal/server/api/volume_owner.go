@@ -2,9 +2,7 @@ package api
 
 import (
 	"context"
-	"net/http"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 )
 
@@ -17,11 +15,6 @@ type volumeOwnerInput struct {
 var _ filesRequest = (*volumeOwnerInput)(nil)
 
 func (in *volumeOwnerInput) treeOfFiles() string { return in.Name }
-
-func (s *Server) addVolumeOwnerRoute() {
-	route := newOperation(http.MethodGet, "volume-owner", "/v1/trees/{name}/volumes/{volume}/owner", "volumes", "Show who owns a folder of a shared volume")
-	addRoute(s, read, access.Operate, route, s.getVolumeOwner)
-}
 
 func (s *Server) getVolumeOwner(ctx context.Context, in *volumeOwnerInput) (*answer[fileapi.VolumeOwner], error) {
 	_, index, err := s.readTreeSpec(ctx, Asked{}, in.Name)

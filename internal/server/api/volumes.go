@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
@@ -32,24 +30,6 @@ type volumeInput struct {
 type acceptInput struct {
 	Written
 	Name string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
-}
-
-func (s *Server) addVolumeRoutes() {
-	list := newGetOperation("volumes", "/v1/volumes", "volumes", "List the volumes, with their nodes, sizes and moves")
-	list.Description = "Only the leader knows sizes, paths and progress, so a stale answer may lack them."
-	addRoute(s, read, access.View, list, s.getVolumes)
-	const muxPath, documentedPath = "/v1/volumes/{name...}", "/v1/volumes/{name}"
-	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-volume", muxPath, "volumes", "Remove a volume that no worker runs on, and delete its data"), s.removeVolume)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "accept-volume", "/v1/volumes/{name}/accept", "volumes",
-		"Use the older copy of a volume that its node has found, and give up the later changes"), s.acceptVolume)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "promote-volume", "/v1/volumes/{name}/promote", "volumes",
-		"Use a copy of a mirrored volume that may lack confirmed writes"), s.promoteVolume)
-	s.addRepairRoute()
-	s.addVolumeOwnerRoute()
-	s.addVolumeDataRoutes(muxPath)
-	s.addBackupRoutes()
-	s.addErasureRoutes()
-	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 
 func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]apitype.Volume], error) {

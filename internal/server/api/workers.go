@@ -36,11 +36,6 @@ type enrollInput struct {
 	Body apitype.Enrollment
 }
 
-func (s *Server) addWorkerNodeRoutes() {
-	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "worker-token", "/v1/worker-tokens", "nodes", "Create a join token for worker nodes"), s.createWorkerToken)
-	addRoute(s, write, access.None, newOperation(http.MethodPost, "enroll", "/v1/enroll", "nodes", "Join as a worker node with a join token, over TLS or on the same machine"), s.enrollWorkerNode)
-}
-
 var labelKey = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
 
 // maxLabel is the maximum length of a label in a token, key and value together.

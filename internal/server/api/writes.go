@@ -226,6 +226,13 @@ type verbInput struct {
 	Body apitype.Ask
 }
 
+// childActionHandler returns the handler of the route for an action on a child.
+func (s *Server) childActionHandler(verb string) handler[verbInput, answer[apitype.Done]] {
+	return func(ctx context.Context, in *verbInput) (*answer[apitype.Done], error) {
+		return s.runChildAction(ctx, verb, in)
+	}
+}
+
 func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput) (*answer[apitype.Done], error) {
 	operation := action.Find(verb)
 	if in.Body.To != "" && operation.Argument != action.To {
