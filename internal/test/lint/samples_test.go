@@ -83,6 +83,7 @@ func TestLayersByAnyWay(t *testing.T) {
 		"apart":        {map[string][]string{"internal/agent": {"link"}, "cluster": {"link"}, "link": {"tree"}}, 0},
 		"by way of x":  {map[string][]string{"internal/agent": {"x"}, "x": {"y"}, "y": {"cluster"}}, 1},
 		"the other":    {map[string][]string{"cluster": {"internal/agent"}}, 1},
+		"in a folder":  {map[string][]string{"api/client": {"view"}, "view": {"internal/process/usage"}}, 1},
 		"in a circle":  {map[string][]string{"fsm": {"link"}, "link": {"fsm"}}, 2},
 		"from outside": {map[string][]string{"node": {"internal/agent", "cluster"}}, 0},
 	} {
