@@ -40,9 +40,9 @@ func (p *page) describeWorker(h *head, t *core.Tree, c core.Outline) {
 		h.Links = append(h.Links, link{Text: "Node " + node, URL: nodeURL(node)})
 	}
 	h.Links = append(h.Links, link{Text: "Log", URL: "#log"}, link{Text: "Timeline", URL: withQuery(timePath, "path", c.Path)})
-	h.Lines = append(h.Lines, fmt.Sprintf("In this state for %s. Restarts so far: %s, moves: %s.", p.formatAge(c.Since), formatNumber(c.Restarts), formatNumber(c.Moves)))
+	h.Lines = append(h.Lines, fmt.Sprintf("In this state for %s. Restarts so far: %s, moves: %s.", p.formatAge(c.Since), textutil.Number(c.Restarts), textutil.Number(c.Moves)))
 	if sleep := p.sleepOf(c.Status); sleep != nil {
-		h.Lines = append(h.Lines, "It has a process only while it has clients. Wakes in this run: "+formatNumber(sleep.Wakes)+".")
+		h.Lines = append(h.Lines, "It has a process only while it has clients. Wakes in this run: "+textutil.Number(sleep.Wakes)+".")
 	}
 	u := p.usageOf(c.Status)
 	switch {
@@ -159,7 +159,7 @@ func (p *page) addWorkerStory(t *core.Tree, c core.Outline, history []tree.Decis
 		e := event{Key: fmt.Sprint(d.Index, ".", d.Pos, d.Verdict), At: p.formatTime(p.wallTime(d.Time)), Shape: shapeOfDecision(&d)}
 		e.Text = strings.TrimPrefix(p.sentenceForViewer(d.Sentence), c.Path+" ")
 		if d.Times() > 1 {
-			e.More = link{Text: fmt.Sprintf("%s times in %s", formatNumber(d.Times()), view.Span(d.Time-d.FirstTime())), URL: withQuery(timePath, "path", c.Path)}
+			e.More = link{Text: fmt.Sprintf("%s times in %s", textutil.Number(d.Times()), view.Span(d.Time-d.FirstTime())), URL: withQuery(timePath, "path", c.Path)}
 		}
 		why.Events = append(why.Events, e)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -127,7 +128,7 @@ func (p *page) foldChildren(t *core.Tree, parent core.Inspected, drawn []int) (f
 	}
 	f.Text, f.URL = formatChildCount(f.All), withQuery(pathURL(parent.Path()), "show", "all")+"#children"
 	if len(drawn) > 0 {
-		f.Text = formatNumber(f.All) + " more"
+		f.Text = textutil.Number(f.All) + " more"
 	}
 	return f
 }
@@ -176,10 +177,10 @@ func (p *page) describeInstances(t *core.Tree, c core.Inspected) string {
 	case c.Spec().IsNamedPool():
 		return describeNameCount(c)
 	case c.Spec().Pool != nil:
-		return "pool of " + formatNumber(n)
+		return "pool of " + textutil.Number(n)
 	case n == 1:
 		return "1 replica"
 	default:
-		return formatNumber(n) + " replicas"
+		return textutil.Number(n) + " replicas"
 	}
 }

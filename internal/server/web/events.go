@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/eventcode"
 	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -157,7 +158,7 @@ func (p *page) listEvents(f eventFilter, from eventPosition, limit int) (list []
 			e.Subject, e.Text = link{Text: d.Path, URL: pathURL(d.Path)}, e.Text[len(d.Path):]
 		}
 		if more[i] > 0 {
-			e.More = link{Text: formatNumber(more[i]) + " more like this", URL: withQuery(timePath, "at", fmt.Sprint(r.Index), "path", f.path, "node", f.node)}
+			e.More = link{Text: textutil.Number(more[i]) + " more like this", URL: withQuery(timePath, "at", fmt.Sprint(r.Index), "path", f.path, "node", f.node)}
 		}
 		list = append(list, e)
 	}
@@ -234,7 +235,7 @@ func (p *page) buildTimelinePage() {
 	}
 	p.Title = "timeline"
 	h := head{Shape: shapeNote, Headline: "Timeline of " + cmp.Or(f.path, p.names.Of(f.node), p.rights.Tree, "the cluster")}
-	h.Lines = []string{fmt.Sprintf("Events in the last %s: %s. The cluster keeps its newest %s.", view.Span(p.list.Now.Sub(from)), formatNumber(total), formatNumber(fsm.MaxRecords))}
+	h.Lines = []string{fmt.Sprintf("Events in the last %s: %s. The cluster keeps its newest %s.", view.Span(p.list.Now.Sub(from)), textutil.Number(total), textutil.Number(fsm.MaxRecords))}
 	long := max(time.Minute, p.list.Now.Sub(from))
 	for _, s := range [][2]string{{"10 min", "10m"}, {"1 h", "1h"}, {"24 h", "24h"}, {"everything", ""}} {
 		current := p.query.Get("last") == s[1]

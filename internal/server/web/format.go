@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -120,18 +121,9 @@ func (m restartMeter) Percent() int { return percentOf(float64(m.Used+m.Held), f
 
 // Text describes the meter in words.
 func (m restartMeter) Text() string {
-	text := fmt.Sprintf("%s of %s in %s", formatNumber(m.Used), formatNumber(m.Max), view.Span(m.Period))
+	text := fmt.Sprintf("%s of %s in %s", textutil.Number(m.Used), textutil.Number(m.Max), view.Span(m.Period))
 	if m.Held > 0 {
 		text += fmt.Sprintf(", %d reserved", m.Held)
-	}
-	return text
-}
-
-// formatNumber formats a count with thousands separators.
-func formatNumber(n int) string {
-	text := strconv.Itoa(n)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
 	}
 	return text
 }
@@ -140,13 +132,13 @@ func formatChildCount(n int) string {
 	if n == 1 {
 		return "1 child"
 	}
-	return formatNumber(n) + " children"
+	return textutil.Number(n) + " children"
 }
 
 // formatMeasurement formats a value with one decimal, unless that decimal is 0 or the value is at least 10.
 func formatMeasurement(v float64) string {
 	if v >= 10 {
-		return formatNumber(int(math.Round(v)))
+		return textutil.Number(int(math.Round(v)))
 	}
 	return strings.TrimSuffix(strconv.FormatFloat(v, 'f', 1, 64), ".0")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/colors"
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 const (
@@ -104,7 +105,7 @@ func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([
 
 func shortenLine(text string) string {
 	if over := len(text) - maxLineBytes; over > 0 {
-		return fmt.Sprintf("%s [and %s more bytes]", truncateUTF8(text, maxLineBytes), formatNumber(over))
+		return fmt.Sprintf("%s [and %s more bytes]", truncateUTF8(text, maxLineBytes), textutil.Number(over))
 	}
 	return text
 }

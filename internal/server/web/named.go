@@ -3,6 +3,7 @@ package web
 import (
 	"path"
 
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/wire/action"
 	"github.com/selfware/selfware/supervisor/core"
 )
@@ -13,7 +14,7 @@ func describeNameCount(pool core.Inspected) string {
 	if pool.Len() == 1 {
 		noun = " name"
 	}
-	return formatNumber(pool.Len()) + noun + ", max " + formatNumber(pool.Spec().Pool.Max)
+	return textutil.Number(pool.Len()) + noun + ", max " + textutil.Number(pool.Spec().Pool.Max)
 }
 
 // addNamedPool adds the count of names to the headline of a named pool, and offers to change the names. The headline of an

@@ -255,7 +255,7 @@ func (p *page) paginate(key string, total int) (from, to int, nav pager) {
 	n = max(1, min(n, (total+pageSize-1)/pageSize))
 	from, to = (n-1)*pageSize, min(total, n*pageSize)
 	if total > pageSize {
-		nav.Text = fmt.Sprintf("%s to %s of %s", formatNumber(from+1), formatNumber(to), formatNumber(total))
+		nav.Text = fmt.Sprintf("%s to %s of %s", textutil.Number(from+1), textutil.Number(to), textutil.Number(total))
 	}
 	if from > 0 {
 		nav.Previous = p.urlWithParam(key, strconv.Itoa(n-1))

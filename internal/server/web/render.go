@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"unicode"
+
+	"github.com/selfware/selfware/internal/base/textutil"
 )
 
 var (
@@ -68,7 +70,7 @@ var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 func renderTemplate(name string, data any) template.HTML {
 	templates.once.Do(func() {
-		funcs := template.FuncMap{"row": renderRow, "number": formatNumber, "split": strings.Split, "pathURL": pathURL, "nodeURL": nodeURL}
+		funcs := template.FuncMap{"row": renderRow, "number": textutil.Number, "split": strings.Split, "pathURL": pathURL, "nodeURL": nodeURL}
 		templates.all = template.Must(template.New("").Funcs(funcs).ParseFS(templateFiles, "templates/*.html"))
 	})
 	out := buffers.Get().(*bytes.Buffer)

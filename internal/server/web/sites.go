@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/fsm/sitestatus"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/view"
 )
@@ -79,7 +80,7 @@ func (f *frame) fetchTraffic(ctx context.Context, treeName string, history bool)
 
 func (p *page) describeSite(st *sitestatus.Status) siteRow {
 	recent := &st.Traffic.Recent
-	row := siteRow{Shape: shapeUp.worseOf(p.worst[st.Child()]), Name: st.Key(), Path: st.Child(), Requests: formatNumber(int(recent.Requests)), Certificate: "none (HTTP)"}
+	row := siteRow{Shape: shapeUp.worseOf(p.worst[st.Child()]), Name: st.Key(), Path: st.Child(), Requests: textutil.Number(int(recent.Requests)), Certificate: "none (HTTP)"}
 	if !site.IsWildcard(st.Host) {
 		row.Link = st.Link
 	}

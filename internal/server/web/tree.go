@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/supervisor/core"
@@ -163,7 +164,7 @@ func describeSupervisor(h *head, c core.Outline, n workerCounts) {
 	if n.Wanted == 0 && c.Phase != tree.PhaseRunning {
 		h.Headline += " is " + string(c.Phase)
 	} else {
-		h.Headline += fmt.Sprintf(" runs %s of %s", formatNumber(n.Up), formatChildCount(n.Wanted))
+		h.Headline += fmt.Sprintf(" runs %s of %s", textutil.Number(n.Up), formatChildCount(n.Wanted))
 	}
 	with := map[tree.Strategy]string{tree.OneForOne: "alone", tree.OneForAll: "with all its siblings", tree.RestForOne: "with the siblings listed after it"}
 	if text, ok := with[c.Strategy]; ok {
