@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file restores volumes from a backup. A restore is a Transfer that begins in TransferCopying. Its node first makes
+// This file restores volumes from a backup. A restore is a Transfer that begins in tree.TransferCopying. Its node first makes
 // sure that it has the data, while the workers still run. Then the leader stops them, commits the transfer, and starts
 // them again. They are also started again if the restore fails, and by the next leader if this one is lost.
 
@@ -153,7 +153,7 @@ func restoreAuthor(by string) string { return cmp.Or(by, "an operator") + ", for
 // MustStopForRestore reports whether a transfer is a restore that waits for the worker at path, which has not been asked
 // to stay stopped.
 func (v View) MustStopForRestore(t Transfer, path string) bool {
-	if t.Kind != TransferRestore || t.Phase != TransferStopping || v.s.placed.where[path] == "" || !haveCommonName(v.s.volumesByPath[path], t.Volumes) {
+	if t.Kind != TransferRestore || t.Phase != tree.TransferStopping || v.s.placed.where[path] == "" || !haveCommonName(v.s.volumesByPath[path], t.Volumes) {
 		return false
 	}
 	return !v.s.trees[tree.TreeName(path)].IsStoppedByOperator(path)

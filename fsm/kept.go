@@ -20,7 +20,7 @@ func (s *state) whyNotTied(path, nodeID string) text {
 	for _, name := range s.volumesByPath[path] {
 		volume, _ := s.volumes.find(name)
 		t, _ := s.volumes.transferOf(name)
-		isReplaced := t.Phase == TransferFinal || t.Phase == TransferStopping && t.Kind == TransferRestore
+		isReplaced := t.Phase == tree.TransferFinal || t.Phase == tree.TransferStopping && t.Kind == TransferRestore
 		if volume.Home != nodeID || volume.Mirror != nil || isReplaced {
 			return newMessage("kept.volume-gone", text(name))
 		}

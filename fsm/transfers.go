@@ -13,7 +13,7 @@ import (
 // nothing, from an archive or a backup, or from their current home. One command commits it, once that node has the data on its
 // disk. Until then the previous generation stays current, so a fault at any moment loses nothing.
 //
-// A move has all four phases, and a restore the last three (backup_restores.go). The other kinds begin in TransferFinal.
+// A move has all four phases, and a restore the last three (backup_restores.go). The other kinds begin in tree.TransferFinal.
 
 // TransferKind says where the data of a transfer comes from.
 type TransferKind string
@@ -24,20 +24,6 @@ const (
 	TransferMove   TransferKind = "move"
 )
 
-// TransferPhase is how far a transfer has come.
-type TransferPhase string
-
-const (
-	// TransferChoosing: the leader chooses the target, or checks the target that an operator has named.
-	TransferChoosing TransferPhase = "choosing"
-	// TransferCopying: the target copies the volumes while their worker runs.
-	TransferCopying TransferPhase = "copying"
-	// TransferStopping: the worker stops when its turn comes, and is not placed again.
-	TransferStopping TransferPhase = "stopping"
-	// TransferFinal: no worker runs on the volumes, and the target completes its copy.
-	TransferFinal TransferPhase = "final"
-)
-
 // Transfer is a transfer that is under way. A volume is part of one transfer at most.
 type Transfer struct {
 	// Generation identifies the transfer. It becomes the generation of the volumes.
@@ -45,10 +31,10 @@ type Transfer struct {
 	Kind       TransferKind `cbor:"2,keyasint"`
 	// Volumes are full names, all of one tree.
 	Volumes []string `cbor:"3,keyasint"`
-	// From, for a move or a restore with Sources, and To are ids of nodes. To may be empty in TransferChoosing.
-	From  string        `cbor:"4,keyasint,omitempty"`
-	To    string        `cbor:"5,keyasint,omitempty"`
-	Phase TransferPhase `cbor:"6,keyasint"`
+	// From, for a move or a restore with Sources, and To are ids of nodes. To may be empty in tree.TransferChoosing.
+	From  string             `cbor:"4,keyasint,omitempty"`
+	To    string             `cbor:"5,keyasint,omitempty"`
+	Phase tree.TransferPhase `cbor:"6,keyasint"`
 	// Since is the cluster time at which the phase began.
 	Since time.Duration `cbor:"7,keyasint"`
 	// Drain is set for a move that the leader began because From is being drained.
@@ -58,7 +44,7 @@ type Transfer struct {
 
 // keepsUsersStopped reports whether the workers that use the volumes must not be placed.
 func (t Transfer) keepsUsersStopped() bool {
-	return t.Kind != TransferCreate && (t.Phase == TransferStopping || t.Phase == TransferFinal)
+	return t.Kind != TransferCreate && (t.Phase == tree.TransferStopping || t.Phase == tree.TransferFinal)
 }
 
 // VolumeOp is the operation of a VolumeChange.
@@ -74,10 +60,10 @@ const (
 
 // These operations name a Transfer. All but VolumeAbort are stale unless it is in the phase that they end.
 const (
-	VolumeTarget VolumeOp = "target" // ends TransferChoosing; Node is the target
-	VolumeCopied VolumeOp = "copied" // ends TransferCopying
-	VolumeFreeze VolumeOp = "freeze" // ends TransferStopping
-	VolumeCommit VolumeOp = "commit" // ends TransferFinal
+	VolumeTarget VolumeOp = "target" // ends tree.TransferChoosing; Node is the target
+	VolumeCopied VolumeOp = "copied" // ends tree.TransferCopying
+	VolumeFreeze VolumeOp = "freeze" // ends tree.TransferStopping
+	VolumeCommit VolumeOp = "commit" // ends tree.TransferFinal
 	VolumeAbort  VolumeOp = "abort"  // ends the transfer; it has failed if there is a Why
 )
 
@@ -178,14 +164,14 @@ func (s *state) newTransfer(c *VolumeChange, by string) (Transfer, error) {
 	if existing < len(c.Volumes) && !(View{s: s}).HasRoomForVolumes(len(c.Volumes)-existing) {
 		return Transfer{}, refusalError("cluster.volumes", numberText(s.volumeLimit()))
 	}
-	t := Transfer{Kind: TransferKind(c.Op), Volumes: c.Volumes, To: target.ID, Phase: TransferFinal, By: by}
+	t := Transfer{Kind: TransferKind(c.Op), Volumes: c.Volumes, To: target.ID, Phase: tree.TransferFinal, By: by}
 	first, _ := s.volumes.find(c.Volumes[0])
 	switch user := s.placedUserOf(c.Volumes); {
 	case c.Op == VolumeCreate && existing == 0:
 	case c.Op == VolumeDrain && target.ID != first.Home && s.areAllOn(c.Volumes, first.Home):
-		t.Kind, t.From, t.Phase, t.Drain = TransferMove, first.Home, TransferCopying, true
+		t.Kind, t.From, t.Phase, t.Drain = TransferMove, first.Home, tree.TransferCopying, true
 	case c.Op == volumeRestore:
-		t.Phase = TransferCopying
+		t.Phase = tree.TransferCopying
 	case c.Op != VolumeImport:
 		return Transfer{}, tree.ErrStale
 	case existing > 0 && !c.Replace:
@@ -211,7 +197,7 @@ func (s *state) beginTransfer(t Transfer) {
 	t.Generation, t.Since = s.nextVolumeNumber(), s.clock
 	s.volumes.Transfers = append(slices.Clip(s.volumes.Transfers), t)
 	s.markVolumesChanged(t.Volumes)
-	if t.Kind == TransferMove && t.Phase == TransferCopying {
+	if t.Kind == TransferMove && t.Phase == tree.TransferCopying {
 		s.appendMoveRecord("volume.copying", t, plainText(t.By))
 	}
 }
@@ -227,16 +213,16 @@ func (s *state) advanceTransfer(t Transfer, c *VolumeChange) Result {
 			s.noteLackOfSpace(t)
 		}
 		return Result{Decisions: s.abortTransfer(t, message.Clip(c.Why, tree.MaxWhy))}
-	case c.Op == VolumeTarget && t.Phase == TransferChoosing && s.nodes[c.Node] != nil && c.Node != t.From:
-		t.To, t.Phase = c.Node, TransferCopying
+	case c.Op == VolumeTarget && t.Phase == tree.TransferChoosing && s.nodes[c.Node] != nil && c.Node != t.From:
+		t.To, t.Phase = c.Node, tree.TransferCopying
 		s.appendMoveRecord("volume.copying", t, plainText(t.By))
-	case c.Op == VolumeCopied && t.Phase == TransferCopying:
-		t.Phase = TransferStopping
-	case c.Op == VolumeFreeze && t.Phase == TransferStopping && s.placedUserOf(t.Volumes) == "":
-		t.Phase = TransferFinal
+	case c.Op == VolumeCopied && t.Phase == tree.TransferCopying:
+		t.Phase = tree.TransferStopping
+	case c.Op == VolumeFreeze && t.Phase == tree.TransferStopping && s.placedUserOf(t.Volumes) == "":
+		t.Phase = tree.TransferFinal
 	case c.Op == VolumeCommit && !s.areMirrorsReleased(t):
 		return Result{Err: tree.ErrStale}
-	case c.Op == VolumeCommit && t.Phase == TransferFinal && s.nodes[t.To] != nil && s.nodes[t.To].State == NodeAlive:
+	case c.Op == VolumeCommit && t.Phase == tree.TransferFinal && s.nodes[t.To] != nil && s.nodes[t.To].State == NodeAlive:
 		s.commitTransfer(t)
 		return Result{}
 	default:
@@ -292,7 +278,7 @@ func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
 func (s *state) abortTransfer(t Transfer, why string) []tree.Decision {
 	s.endTransfer(t, why)
 	owner := s.trees[tree.TreeName(t.Volumes[0])]
-	if owner == nil || t.Kind != TransferMove || t.Phase != TransferStopping {
+	if owner == nil || t.Kind != TransferMove || t.Phase != tree.TransferStopping {
 		return nil
 	}
 	ds, _ := s.stepTree(owner, tree.CancelMove{Paths: s.usersOfVolumes(t.Volumes)}) // stale if they have all stopped
@@ -311,7 +297,7 @@ func (s *state) endTransfer(t Transfer, why string) {
 	}
 	for _, name := range t.Volumes {
 		volume, _ := s.volumes.find(name)
-		if t.Phase == TransferFinal {
+		if t.Phase == tree.TransferFinal {
 			volume.Opened = s.nextVolumeNumber()
 		}
 		earlier := volume.Failure

@@ -165,7 +165,7 @@ func (v View) RunningJobOf(g *VolumeGroup) string {
 // keepsWorkerStopped reports whether a transfer keeps the worker at path from being placed. While the move of a group
 // waits for a job, it keeps only jobs from starting.
 func (s *state) keepsWorkerStopped(t Transfer, path string) bool {
-	if t.Phase == TransferStopping && !s.sharers[path].isJob && (View{s: s}).RunningJobOf(s.groupOfWorker(path)) != "" {
+	if t.Phase == tree.TransferStopping && !s.sharers[path].isJob && (View{s: s}).RunningJobOf(s.groupOfWorker(path)) != "" {
 		return false
 	}
 	return t.keepsUsersStopped()

@@ -94,7 +94,7 @@ func (s *state) planVolumeMoves(users []string, in tree.Move) (begin, cancel []T
 			at := first + slices.IndexFunc(begin[first:], func(t Transfer) bool { return t.From == volume.Home })
 			if at < first {
 				at = len(begin)
-				begin = append(begin, Transfer{Kind: TransferMove, From: volume.Home, To: in.To, Phase: TransferChoosing, By: in.By})
+				begin = append(begin, Transfer{Kind: TransferMove, From: volume.Home, To: in.To, Phase: tree.TransferChoosing, By: in.By})
 			}
 			begin[at].Volumes = append(begin[at].Volumes, name)
 		}

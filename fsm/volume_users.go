@@ -110,7 +110,7 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 		volume, exists := s.volumes.find(name)
 		transfer, _ := s.volumes.transferOf(name)
 		isOwn := slices.Contains(s.volumesByPath[o.Path], name) // false for a worker that is leaving its tree
-		if !exists || !isOwn || volume.Home != nodeID || transfer.Phase == TransferFinal || s.mustWaitForMirror(volume, o) {
+		if !exists || !isOwn || volume.Home != nodeID || transfer.Phase == tree.TransferFinal || s.mustWaitForMirror(volume, o) {
 			usable = false
 			continue
 		}

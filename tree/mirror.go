@@ -32,3 +32,14 @@ func validateMirrors(parent string, children []ChildSpec, sizes map[string]int64
 	}
 	return nil
 }
+
+// MirrorState says whether a volume would survive the loss of its node.
+type MirrorState string
+
+const (
+	NotMirrored       MirrorState = ""
+	MirrorConverting  MirrorState = "converting"
+	MirrorProtected   MirrorState = "protected"
+	MirrorCatchingUp  MirrorState = "catching_up" // both nodes run, and the standby's copy is not current yet
+	MirrorUnprotected MirrorState = "unprotected"
+)

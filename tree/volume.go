@@ -182,3 +182,17 @@ func validatePathsInFiles(worker string, p *Program) error {
 	}
 	return nil
 }
+
+// TransferPhase is how far a transfer of volumes has come.
+type TransferPhase string
+
+const (
+	// TransferChoosing: the leader chooses the target, or checks the target that an operator has named.
+	TransferChoosing TransferPhase = "choosing"
+	// TransferCopying: the target copies the volumes while their worker runs.
+	TransferCopying TransferPhase = "copying"
+	// TransferStopping: the worker stops when its turn comes, and is not placed again.
+	TransferStopping TransferPhase = "stopping"
+	// TransferFinal: no worker runs on the volumes, and the target completes its copy.
+	TransferFinal TransferPhase = "final"
+)

@@ -1,6 +1,7 @@
 package apitype
 
 import (
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -47,16 +48,16 @@ type ChildPage struct {
 // ChildRow is a child with its counts and resource usage. For a supervisor they are summed over all
 // children below it.
 type ChildRow struct {
-	Child       ChildStatus   `json:"child"`
-	Severity    view.Severity `json:"severity,omitempty" enum:"act,watch" doc:"Severity of the worst problem at or below this path"`
-	Running     int           `json:"running"`
-	Wanted      int           `json:"wanted" doc:"Workers that should run"`
-	CPU         float64       `json:"cpu,omitempty" doc:"Cores"`
-	Memory      int64         `json:"memory,omitempty" doc:"Bytes; absent if nothing was measured"`
-	MemoryLimit int64         `json:"memory_limit,omitempty" doc:"Of a worker"`
-	Restarts    int           `json:"restarts_last_hour,omitempty" doc:"Restarts and moves, counted from the events that are kept"`
-	Pool        bool          `json:"pool,omitempty" doc:"Whether it can be scaled"`
-	Rollout     string        `json:"rollout,omitempty" doc:"For a tree: the phase of its update"`
+	Child       ChildStatus       `json:"child"`
+	Severity    view.Severity     `json:"severity,omitempty" enum:"act,watch" doc:"Severity of the worst problem at or below this path"`
+	Running     int               `json:"running"`
+	Wanted      int               `json:"wanted" doc:"Workers that should run"`
+	CPU         float64           `json:"cpu,omitempty" doc:"Cores"`
+	Memory      int64             `json:"memory,omitempty" doc:"Bytes; absent if nothing was measured"`
+	MemoryLimit int64             `json:"memory_limit,omitempty" doc:"Of a worker"`
+	Restarts    int               `json:"restarts_last_hour,omitempty" doc:"Restarts and moves, counted from the events that are kept"`
+	Pool        bool              `json:"pool,omitempty" doc:"Whether it can be scaled"`
+	Rollout     tree.RolloutPhase `json:"rollout,omitempty" doc:"For a tree: the phase of its update"`
 }
 
 // Reloadable is a worker that has the key "reload" in its tree file.

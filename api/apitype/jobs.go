@@ -2,6 +2,8 @@ package apitype
 
 import (
 	"time"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // JobStatus is the schedule of a job, and its runs.
@@ -16,18 +18,18 @@ type JobStatus struct {
 
 // JobRun is one run of a job. Its times are by the leader's wall clock.
 type JobRun struct {
-	Number   int          `json:"number"`
-	Status   string       `json:"status" enum:"queued,starting,running,succeeded,failed,timed_out,cancelled"`
-	Due      time.Time    `json:"due,omitzero" doc:"The time for which it was scheduled; absent if it was started on request"`
-	By       string       `json:"by,omitempty" doc:"Who asked for it"`
-	Args     []string     `json:"args,omitempty" doc:"Only in answers of /v1/runs"`
-	Started  time.Time    `json:"started,omitzero"`
-	Ended    time.Time    `json:"ended,omitzero"`
-	ExitCode *int         `json:"exit_code,omitempty" doc:"Absent if the program did not exit"`
-	Signal   string       `json:"signal,omitempty"`
-	Reason   string       `json:"reason,omitempty" doc:"How it ended, or what it waits for"`
-	Attempts []JobAttempt `json:"attempts,omitempty" doc:"The last 8 starts of the program, oldest first"`
-	Volumes  []string     `json:"volumes,omitempty" doc:"What the run copies, if it is a backup; only in answers of /v1/runs"`
+	Number   int            `json:"number"`
+	Status   tree.RunStatus `json:"status" enum:"queued,starting,running,succeeded,failed,timed_out,cancelled"`
+	Due      time.Time      `json:"due,omitzero" doc:"The time for which it was scheduled; absent if it was started on request"`
+	By       string         `json:"by,omitempty" doc:"Who asked for it"`
+	Args     []string       `json:"args,omitempty" doc:"Only in answers of /v1/runs"`
+	Started  time.Time      `json:"started,omitzero"`
+	Ended    time.Time      `json:"ended,omitzero"`
+	ExitCode *int           `json:"exit_code,omitempty" doc:"Absent if the program did not exit"`
+	Signal   string         `json:"signal,omitempty"`
+	Reason   string         `json:"reason,omitempty" doc:"How it ended, or what it waits for"`
+	Attempts []JobAttempt   `json:"attempts,omitempty" doc:"The last 8 starts of the program, oldest first"`
+	Volumes  []string       `json:"volumes,omitempty" doc:"What the run copies, if it is a backup; only in answers of /v1/runs"`
 }
 
 // JobAttempt is one start of the program of a job.

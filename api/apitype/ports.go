@@ -2,6 +2,8 @@ package apitype
 
 import (
 	"time"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // PortAddress says where a port is reached.
@@ -13,11 +15,20 @@ type PortAddress struct {
 	HasSockets bool   `json:"has_sockets,omitempty" doc:"The port belongs to a named pool. Programs without an image reach each instance at a Unix socket with its name, in the folder that uses gives them"`
 }
 
+// PortState says what happens to a new connection to a port.
+type PortState string
+
+const (
+	PortServing  PortState = "serving"
+	PortHolding  PortState = "holding"
+	PortRefusing PortState = "refusing"
+)
+
 // Port is a port with the workers that serve it.
 type Port struct {
 	Path string `json:"path"`
 	PortAddress
-	Status   string        `json:"status" enum:"serving,holding,refusing" doc:"What happens to a new connection"`
+	Status   PortState     `json:"status" enum:"serving,holding,refusing" doc:"What happens to a new connection"`
 	Backends []PortBackend `json:"backends"`
 	Faults   []Refusal     `json:"faults,omitempty" doc:"Nodes that cannot listen on this port"`
 	Age      time.Duration `json:"age" doc:"How old this is, in nanoseconds: 0 unless the node knows no leader"`
@@ -26,9 +37,9 @@ type Port struct {
 
 // PortBackend is a worker behind a port.
 type PortBackend struct {
-	Path   string `json:"path"`
-	Node   string `json:"node"`
-	Status string `json:"status"`
+	Path   string     `json:"path"`
+	Node   string     `json:"node"`
+	Status tree.Phase `json:"status"`
 }
 
 // PortClients counts the connections of one node to a port.

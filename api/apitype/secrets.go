@@ -1,9 +1,11 @@
 package apitype
 
-// States of the lock; see ClusterStatus.
+// LockState is the state of the lock; see ClusterStatus.
+type LockState string
+
 const (
-	Locked   = "locked"
-	Unlocked = "unlocked"
+	Locked   LockState = "locked"
+	Unlocked LockState = "unlocked"
 )
 
 // Secret describes a secret of a tree. No request returns its value.

@@ -127,7 +127,7 @@ func (l *logFollower) listNodesToSearch(ctx context.Context, isQuiet bool) (name
 		return nil, l.reportMissing("the cluster no longer knows all nodes on which it has run")
 	}
 	for _, n := range nodes {
-		switch isAway := n.Status == "left" || n.Status == "lost" || n.Status == "suspect"; {
+		switch isAway := n.Status == apitype.NodeLeft || n.Status == apitype.NodeLost || n.Status == apitype.NodeSuspect; {
 		case !isAway:
 			names = append(names, n.Name)
 		case !isQuiet:

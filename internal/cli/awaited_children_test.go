@@ -55,7 +55,7 @@ children:
 	l.expect(t, "run-job shop/report --detach", 0, "")
 	l.Wait("the job to run", func(s apitype.Status) string {
 		if status := lab.Workers(s)["shop/report"].Status; status != "running" {
-			return "it is " + status
+			return "it is " + string(status)
 		}
 		return ""
 	})

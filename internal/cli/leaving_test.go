@@ -50,7 +50,7 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 	c.Wait("all triplets run", func(s apitype.Status) string {
 		for _, ch := range s.Trees[0].Children {
 			if ch.Status != "running" {
-				return ch.Path + " is " + ch.Status
+				return ch.Path + " is " + string(ch.Status)
 			}
 		}
 		return ""

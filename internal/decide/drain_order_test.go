@@ -88,7 +88,7 @@ func TestClientDoesNotWaitForChildThatCannotMove(t *testing.T) {
 func TestClientDoesNotWaitForFailedMove(t *testing.T) {
 	c := drainNodeWith(t, "children:\n  - {id: db, run: x, ports: {sql: 5432}, volumes: [data]}\n"+clientFile)
 	c.slow["s/web"] = true
-	c.report(fsm.TransferCopying, fsm.VolumeChange{Op: fsm.VolumeAbort, Why: "the disk is full"})
+	c.report(tree.TransferCopying, fsm.VolumeChange{Op: fsm.VolumeAbort, Why: "the disk is full"})
 	c.wait(2 * firstMoveRetry)
 	c.reportCopied()
 	c.expectOn("n1", "s/db s/web!") // the next attempt waits for the client that is stopping

@@ -135,7 +135,7 @@ func isStandbyExpected(v fsm.View, m *record.Mirror, now time.Duration) bool {
 // its move, or else the first standby of the volumes that move with it that has refused none of them. A standby that is
 // untrusted is replaced as soon as another node fits.
 func RequiredStandby(v fsm.View, volume fsm.Volume) string {
-	if t, found := v.TransferOf(volume.Name); found && t.Kind == fsm.TransferMove && t.Phase != fsm.TransferChoosing {
+	if t, found := v.TransferOf(volume.Name); found && t.Kind == fsm.TransferMove && t.Phase != tree.TransferChoosing {
 		return t.To
 	}
 	all := slices.DeleteFunc(v.VolumesMovingWith(volume.Name), func(other fsm.Volume) bool {

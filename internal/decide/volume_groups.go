@@ -112,7 +112,7 @@ func whyGroupMoveEnds(v fsm.View, t fsm.Transfer) string {
 		if left := groupVolumeLeftBehind(v, t, g); left != "" {
 			return "the children that share " + name + " have got another volume, " + left
 		}
-		if t.Phase == fsm.TransferStopping { // the other workers would stay down while this one waits
+		if t.Phase == tree.TransferStopping { // the other workers would stay down while this one waits
 			return whyGroupCannotStop(v, g)
 		}
 		break

@@ -41,10 +41,10 @@ type volumeSearch struct {
 func (s *volumeSearch) dueCommands(v fsm.View, now time.Duration, periodic bool) (cmds []fsm.Command) {
 	choosing := false
 	for _, t := range v.Transfers() {
-		if t.Phase == fsm.TransferChoosing && choosing {
+		if t.Phase == tree.TransferChoosing && choosing {
 			continue // its choice must see the room that the previous choice takes
 		}
-		choosing = choosing || t.Phase == fsm.TransferChoosing
+		choosing = choosing || t.Phase == tree.TransferChoosing
 		cmds = append(cmds, nextTransferCommands(v, now, t)...)
 	}
 	if len(cmds) == 0 { // the other searches need the state after these
@@ -72,14 +72,14 @@ func nextTransferCommands(v fsm.View, now time.Duration, t fsm.Transfer) []fsm.C
 	switch {
 	case ends:
 		step.Why = why
-	case t.Phase == fsm.TransferChoosing:
+	case t.Phase == tree.TransferChoosing:
 		result := chooseTargets(v, now, []fsm.Transfer{t})[0]
 		if result.Node == "" {
 			step.Why = result.Why
 		} else {
 			step.Op, step.Node = fsm.VolumeTarget, result.Node
 		}
-	case t.Phase != fsm.TransferStopping, isSuspect(v, t.To), waitsForDrainOrder(v, now, t):
+	case t.Phase != tree.TransferStopping, isSuspect(v, t.To), waitsForDrainOrder(v, now, t):
 		return nil
 	case slices.ContainsFunc(v.VolumeUsers(t.Volumes...), func(path string) bool { return v.Where()[path] != "" }):
 		return stopCommands(v, t)
@@ -101,7 +101,7 @@ func whyTransferEnds(v fsm.View, t fsm.Transfer) (why string, ends bool) {
 	if t.Kind == fsm.TransferCreate {
 		return "", !slices.ContainsFunc(users, func(path string) bool { return v.Where()[path] == t.To })
 	}
-	if t.Kind != fsm.TransferMove || t.Phase == fsm.TransferChoosing {
+	if t.Kind != fsm.TransferMove || t.Phase == tree.TransferChoosing {
 		return "", false
 	}
 	if target := v.Roster().Node(t.To); !target.Eligible() {
@@ -110,7 +110,7 @@ func whyTransferEnds(v fsm.View, t fsm.Transfer) (why string, ends bool) {
 	if !mayHoldVolume(v, t.Volumes[0], t.To) {
 		return v.Roster().Node(t.To).Name + " is an untrusted worker node", true
 	}
-	if t.Phase == fsm.TransferFinal {
+	if t.Phase == tree.TransferFinal {
 		return "", false
 	}
 	if why := whyGroupMoveEnds(v, t); why != "" {
@@ -348,13 +348,13 @@ func requestOnTarget(v fsm.View, t fsm.Transfer) tree.Request {
 // the source once they have stopped there, since the move may still fail.
 func volumeMoveClaims(v fsm.View) (claims []tree.Request) {
 	for _, t := range v.Transfers() {
-		if t.Kind != fsm.TransferMove || t.Phase == fsm.TransferChoosing {
+		if t.Kind != fsm.TransferMove || t.Phase == tree.TransferChoosing {
 			continue
 		}
 		r := requestOnTarget(v, t)
 		claims = append(claims, r)
 		for _, user := range append([]tree.Request{r}, r.With...) {
-			if t.Phase != fsm.TransferCopying && v.Where()[user.Path] == "" && v.RunningJobOf(v.VolumeGroupOf(user.Path)) == "" {
+			if t.Phase != tree.TransferCopying && v.Where()[user.Path] == "" && v.RunningJobOf(v.VolumeGroupOf(user.Path)) == "" {
 				user.Only, user.With = t.From, nil
 				claims = append(claims, user)
 			}

@@ -140,7 +140,7 @@ func (w *volumeWorld) checkOrders(v fsm.View) {
 				name := used.FullName("shop", o.Instance)
 				volume, _ := v.Volume(name)
 				transfer, _ := v.TransferOf(name)
-				if used.Generation != 0 && (used.Generation != volume.Generation || volume.Home != node || transfer.Phase == fsm.TransferFinal) {
+				if used.Generation != 0 && (used.Generation != volume.Generation || volume.Home != node || transfer.Phase == tree.TransferFinal) {
 					w.T.Fatalf("P23: %s has the order %+v with %+v, but the state has %+v and %+v", node, o, used, volume, transfer)
 				}
 			}
@@ -151,7 +151,7 @@ func (w *volumeWorld) checkOrders(v fsm.View) {
 // checkLastPasses checks that no user of a volume has a node during its last pass.
 func (w *volumeWorld) checkLastPasses(v fsm.View) {
 	for _, t := range v.Transfers() {
-		if t.Kind != fsm.TransferMove || t.Phase != fsm.TransferFinal || w.frozen[t.Generation] {
+		if t.Kind != fsm.TransferMove || t.Phase != tree.TransferFinal || w.frozen[t.Generation] {
 			continue
 		}
 		w.frozen[t.Generation] = true // later, an update may give the volume to a worker that runs

@@ -33,7 +33,7 @@ func (c *testCluster) transfers() (all []fsm.Transfer) {
 }
 
 // report proposes a step for each transfer in a phase, as the leader does when the target reports it.
-func (c *testCluster) report(phase fsm.TransferPhase, step fsm.VolumeChange) (reported bool) {
+func (c *testCluster) report(phase tree.TransferPhase, step fsm.VolumeChange) (reported bool) {
 	c.T.Helper()
 	for _, t := range c.transfers() {
 		if t.Phase == phase {
@@ -47,12 +47,12 @@ func (c *testCluster) report(phase fsm.TransferPhase, step fsm.VolumeChange) (re
 
 func (c *testCluster) reportCopied() bool {
 	c.T.Helper()
-	return c.report(fsm.TransferCopying, fsm.VolumeChange{Op: fsm.VolumeCopied})
+	return c.report(tree.TransferCopying, fsm.VolumeChange{Op: fsm.VolumeCopied})
 }
 
 func (c *testCluster) reportReady() bool {
 	c.T.Helper()
-	return c.report(fsm.TransferFinal, fsm.VolumeChange{Op: fsm.VolumeCommit})
+	return c.report(tree.TransferFinal, fsm.VolumeChange{Op: fsm.VolumeCommit})
 }
 
 func (c *testCluster) finishTransfers() {
@@ -162,7 +162,7 @@ func TestFailedLastPassRestartsWorkerAtItsDrainedHome(t *testing.T) {
 	c.expectOn("n1", "shop/db")
 	c.reportCopied()
 	failed := c.transfers()[0]
-	c.report(fsm.TransferFinal, fsm.VolumeChange{Op: fsm.VolumeAbort, Why: "the disk is full"})
+	c.report(tree.TransferFinal, fsm.VolumeChange{Op: fsm.VolumeAbort, Why: "the disk is full"})
 	c.expectOn("n1", "shop/db")
 	if got := c.order("shop/db").Program.Volumes[0]; got.Opened <= failed.Generation {
 		t.Errorf("the order has %+v, which does not open what move %d has sealed", got, failed.Generation)

@@ -153,10 +153,10 @@ func TestChangesOfVoters(t *testing.T) {
 func TestStepsOfTransfers(t *testing.T) {
 	copied, ready, failed := plan.TransferReport{Copied: true}, plan.TransferReport{Copied: true, Ready: true}, plan.TransferReport{Failed: "broken"}
 	const move, create, imported = fsm.TransferMove, fsm.TransferCreate, fsm.TransferImport
-	const copying, stopping, final = fsm.TransferCopying, fsm.TransferStopping, fsm.TransferFinal
+	const copying, stopping, final = tree.TransferCopying, tree.TransferStopping, tree.TransferFinal
 	tests := map[string]struct {
 		kind       fsm.TransferKind
-		phase      fsm.TransferPhase
+		phase      tree.TransferPhase
 		report     plan.TransferReport
 		fetch      *plan.Fetch // of the worker's files; nil if the target has them
 		failingFor time.Duration

@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/wire/plan"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file keeps the stores from copying mirrored volumes. The move of such a volume makes the target its standby, and
@@ -34,7 +35,7 @@ func (s *volumeState) withMirrors(t fsm.Transfer, report plan.TransferReport) pl
 		}
 		hasCaughtUp := volume.Mirror.IsProtected() && volume.Mirror.Standby == t.To
 		report.Copied, report.Ready = report.Copied && hasCaughtUp, report.Ready && volume.IsReleasedFor(t)
-		if !hasCaughtUp && (t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal) {
+		if !hasCaughtUp && (t.Phase == tree.TransferStopping || t.Phase == tree.TransferFinal) {
 			report.Failed = cmp.Or(report.Failed, "its copy of "+name+" is no longer in sync")
 		}
 	}

@@ -102,25 +102,25 @@ func nextStep(s *situation, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp
 	report := s.volumes.withMirrors(t, s.store(t.To).transferOf(t.Generation))
 	isImport := t.Kind == fsm.TransferImport
 	switch {
-	case t.Phase == fsm.TransferChoosing:
+	case t.Phase == tree.TransferChoosing:
 		return "", ""
 	case isImport && owner == nil:
 		return fsm.VolumeAbort, "the connection that sent the archive has ended"
 	case report.Failed != "" && t.Kind != fsm.TransferCreate:
 		return fsm.VolumeAbort, s.nodeName(t.To) + ": " + report.Failed
-	case report.Ready && t.Phase == fsm.TransferFinal && (!isImport || owner.streamed == t.Generation):
+	case report.Ready && t.Phase == tree.TransferFinal && (!isImport || owner.streamed == t.Generation):
 		return fsm.VolumeCommit, ""
 	case t.Kind == fsm.TransferCreate: // it would only begin again
 		return "", ""
 	}
 	patience := copyingPatience
-	if t.Phase == fsm.TransferFinal {
+	if t.Phase == tree.TransferFinal {
 		patience = finalPatience
 	}
 	if why := whyStoresFail(s, []string{t.To, t.From}, patience); why != "" {
 		return fsm.VolumeAbort, why
 	}
-	if t.Phase != fsm.TransferCopying {
+	if t.Phase != tree.TransferCopying {
 		return "", ""
 	}
 	switch has, why := targetHasFiles(s, t); {

@@ -104,7 +104,7 @@ func (s *volumeState) involvedNodes() map[string]bool {
 		}
 	}
 	for _, t := range s.transfers {
-		ids[t.To] = ids[t.To] || t.Phase != fsm.TransferChoosing
+		ids[t.To] = ids[t.To] || t.Phase != tree.TransferChoosing
 	}
 	for _, c := range s.backups.copies {
 		ids[c.Node] = true
@@ -130,7 +130,7 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer, 
 	for _, t := range s.transfers {
 		t.Volumes = s.copiedVolumes(t)
 		switch {
-		case t.Phase == fsm.TransferChoosing, len(t.Volumes) == 0:
+		case t.Phase == tree.TransferChoosing, len(t.Volumes) == 0:
 		case t.To == node:
 			incoming := transferFor(t, p.All, roster.Node(t.From))
 			if programs := s.programs[t.Generation]; len(programs) > 0 {
@@ -174,7 +174,7 @@ func volumeFor(node string, v *fsm.Volume) plan.Volume {
 
 // transferFor describes a transfer to one of its nodes. other is its other node, and may be nil.
 func transferFor(t fsm.Transfer, all []plan.Volume, other *fsm.Node) plan.Transfer {
-	p := plan.Transfer{Generation: t.Generation, Kind: plan.TransferKind(t.Kind), Final: t.Phase == fsm.TransferFinal}
+	p := plan.Transfer{Generation: t.Generation, Kind: plan.TransferKind(t.Kind), Final: t.Phase == tree.TransferFinal}
 	if other != nil {
 		p.Peer = peerOf(other)
 	}

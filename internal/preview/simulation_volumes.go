@@ -7,6 +7,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/storage/mirror/status"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -20,7 +21,7 @@ func (r *Simulation) simulateStores(v fsm.View) (cmds []fsm.Command) {
 		switch {
 		case status.WaitsForMirrors(v, t):
 			continue
-		case t.Phase == fsm.TransferCopying:
+		case t.Phase == tree.TransferCopying:
 			change.Op = fsm.VolumeCopied
 			for _, name := range t.Volumes {
 				if volume, _ := v.Volume(name); volume.Mirror.HasImage() {
@@ -28,7 +29,7 @@ func (r *Simulation) simulateStores(v fsm.View) (cmds []fsm.Command) {
 				}
 				r.steps = append(r.steps, step{Round: r.round, Does: copies, Path: name, Node: t.To, Why: "a volume, from " + t.From})
 			}
-		case t.Phase != fsm.TransferFinal:
+		case t.Phase != tree.TransferFinal:
 			continue
 		}
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeVolume, Volume: &change})
@@ -63,7 +64,7 @@ func (r *Simulation) addFailedMoveSteps(v fsm.View) {
 
 // recordBegunMoves remembers the moves of volumes that an operator's move has just begun.
 func (r *Simulation) recordBegunMoves(v fsm.View) {
-	r.moves = slices.DeleteFunc(slices.Clone(v.Transfers()), func(t fsm.Transfer) bool { return t.Phase != fsm.TransferChoosing })
+	r.moves = slices.DeleteFunc(slices.Clone(v.Transfers()), func(t fsm.Transfer) bool { return t.Phase != tree.TransferChoosing })
 }
 
 // describeVolumes returns the sentences about volumes, each after a space.

@@ -35,19 +35,19 @@ func (s *survey) checkMirror(volume volumestatus.Status) {
 	case volume.Mirror.HasImage() && !s.v.CanMirror(volume.Home) && !m.TakesOver:
 		s.reportUnusableHome(volume, m.Why)
 		return
-	case m.State == status.CatchingUp && s.r.Stores.Mirrors[volume.Name].Stall != "":
+	case m.State == tree.MirrorCatchingUp && s.r.Stores.Mirrors[volume.Name].Stall != "":
 		m.Why = "its standby " + m.Standby + " makes no progress: " + s.r.Stores.Mirrors[volume.Name].Stall
-	case m.State == status.CatchingUp:
+	case m.State == tree.MirrorCatchingUp:
 		severity, m.Why = s.severityByAge(m.Since, catchUpTolerance, view.Note, view.Watch), "its standby "+m.Standby+" is catching up"
 		m.Why = textutil.JoinClauses(m.Why, s.describeReplacedStandby(volume.Mirror))
-	case m.State != status.Unprotected:
+	case m.State != tree.MirrorUnprotected:
 		return
 	}
 	s.addFinding(view.VolumeUnprotected, volume.Name, severity, m.Since, func(f *finding) {
 		f.Path, f.Node, f.Cause = ownerOf(volume), volume.Home, m.Why
 		f.Headline = "the volume " + volume.Name + " would not survive the loss of " + volume.HomeName
 		switch {
-		case m.State == status.CatchingUp, m.TakesOver:
+		case m.State == tree.MirrorCatchingUp, m.TakesOver:
 			f.addRemedies(commandRemedy("See the progress", "volumes"))
 		case volume.Mirror != nil && volume.Mirror.Phase == record.Plain:
 			f.addRemedies(actionRemedy("Make room, or correct the size in mirror. To try again with the same size, stop it and start it", "stop", f.Path))

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/storage/mirror/status"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -26,7 +27,7 @@ func (s *survey) announceTakeovers(home *fsm.Node) {
 		if volume.Home != home.ID || !volume.Mirror.HasImage() || s.absent[volume.Mirror.Standby] != nil || !naming.IsVisible(s.r.Tree, volume.Name) {
 			continue
 		}
-		if m := status.Describe(s.v, volume.Volume); m.TakesOver || m.State == status.Protected {
+		if m := status.Describe(s.v, volume.Volume); m.TakesOver || m.State == tree.MirrorProtected {
 			byStandby[m.Standby] = append(byStandby[m.Standby], volume.Name)
 		}
 	}

@@ -24,7 +24,7 @@ func fetchDeployedTrees(ctx context.Context, cl *client.Client, names []string) 
 	defer cancel()
 	deployed := make(deployedTrees)
 	for _, name := range names {
-		if status, err := cl.Tree(ctx, name); err != nil || status.Status != "running" {
+		if status, err := cl.Tree(ctx, name); err != nil || status.Status != tree.TreeRunning {
 			continue
 		}
 		if running, err := treefile.FetchRunning(ctx, cl, name); err == nil {

@@ -321,7 +321,7 @@ func previewApply(ctx context.Context, cl *client.Client, texts []string) []apit
 			continue
 		}
 		t, err := cl.Tree(ctx, p.Tree)
-		if err != nil || t.Paused != nil || t.Status != "running" && t.Status != "degraded" {
+		if err != nil || t.Paused != nil || t.Status != tree.TreeRunning && t.Status != tree.TreeDegraded {
 			return nil
 		}
 	}

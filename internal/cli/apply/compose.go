@@ -244,7 +244,7 @@ func (d *composeDeploy) printFailover(previous tree.Spec) {
 	ctx, cancel := context.WithTimeout(d.c.Context, failoverTimeout)
 	defer cancel()
 	nodes, err := d.cl.Nodes(ctx)
-	isOutOfService := func(n apitype.NodeStatus) bool { return n.Status != "alive" && n.Status != "left" }
+	isOutOfService := func(n apitype.NodeStatus) bool { return n.Status != apitype.NodeAlive && n.Status != apitype.NodeLeft }
 	if !d.ChangesFailover(previous) && !slices.ContainsFunc(nodes, isOutOfService) {
 		return
 	}

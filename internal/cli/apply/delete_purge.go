@@ -136,7 +136,7 @@ func listTreeData(ctx context.Context, cl *client.Client, trees []string) (all [
 			place += ", " + textutil.Bytes(v.Bytes)
 		}
 		detail := textutil.JoinClauses(place, v.Fault)
-		if v.Status == "unavailable" {
+		if v.Status == apitype.VolumeUnavailable {
 			detail += "; unless " + v.Node + " is back by then, it keeps its copy until you delete it"
 		}
 		all = append(all, treeData{kind: "volume", name: v.Name, detail: detail, remove: cl.RemoveVolume})

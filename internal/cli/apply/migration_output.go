@@ -48,7 +48,7 @@ func (m *migrationOutput) printNewLines(ctx context.Context, t apitype.TreeStatu
 		if m.runs[run] == nil {
 			m.runs[run] = new(printedOutput)
 		}
-		printed, hasFinished := m.runs[run], ch.Status == "finished"
+		printed, hasFinished := m.runs[run], ch.Status == tree.PhaseFinished
 		if !printed.isComplete && (hasFinished || ch.PID != 0 && time.Since(printed.fetchedAt) > time.Second) {
 			m.printRun(ctx, run, printed)
 			printed.fetchedAt, printed.isComplete = time.Now(), hasFinished || printed.lines == maxMigrationLines

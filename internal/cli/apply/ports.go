@@ -23,7 +23,7 @@ func printPublishedPorts(ctx context.Context, w io.Writer, cl *client.Client, is
 	defer cancel()
 	ports, _ := cl.Ports(ctx)
 	ports = slices.DeleteFunc(ports, func(p apitype.Port) bool {
-		return p.Publish == 0 || p.Status == "refusing" || !isChanged(p.Path)
+		return p.Publish == 0 || p.Status == apitype.PortRefusing || !isChanged(p.Path)
 	})
 	if len(ports) == 0 {
 		return
@@ -47,7 +47,7 @@ func describePublishedPort(p apitype.Port, nodes []apitype.NodeStatus) string {
 	for _, n := range nodes {
 		host, _, err := net.SplitHostPort(n.Address)
 		hasFault := slices.ContainsFunc(p.Faults, func(f apitype.Refusal) bool { return f.Node == n.Name })
-		if err == nil && n.Status == "alive" && !hasFault {
+		if err == nil && n.Status == apitype.NodeAlive && !hasFault {
 			return text + ", such as " + net.JoinHostPort(host, strconv.Itoa(p.Publish))
 		}
 	}

@@ -59,16 +59,16 @@ func (a *addedInstances) requireServing(ctx context.Context, p childrenProgress)
 	for _, ch := range p.all {
 		exists[ch.Path] = true
 		switch ch.Status {
-		case "finished":
+		case tree.PhaseFinished:
 			ch.Reason = "its program has exited, and runs again after `" + cmdline.Format("start", ch.Path) + "`"
 			p.failed = append(p.failed, ch)
-		case "away":
+		case tree.PhaseAway:
 			p.busy = append(p.busy, ch)
 		}
 	}
 	for _, instance := range a.paths {
 		if !exists[instance] {
-			p.failed = append(p.failed, apitype.ChildStatus{Path: instance, Status: "removed", Reason: "its pool no longer has that name"})
+			p.failed = append(p.failed, apitype.ChildStatus{Path: instance, Status: apitype.PhaseRemoved, Reason: "its pool no longer has that name"})
 		}
 	}
 	var serving []apitype.ChildStatus

@@ -96,7 +96,7 @@ func (a *awaitedChildren) name() string {
 // isScaledDown reports whether the size on the command line is 0, or below the number of instances that a child had.
 func isScaledDown(c *cli.Context, before []apitype.ChildStatus) bool {
 	size, _ := flags.PoolSize(c) // the cluster has accepted it
-	instances := slices.DeleteFunc(slices.Clone(before), func(ch apitype.ChildStatus) bool { return ch.Supervisor || ch.Extra || ch.Status == "stopping" })
+	instances := slices.DeleteFunc(slices.Clone(before), func(ch apitype.ChildStatus) bool { return ch.Supervisor || ch.Extra || ch.Status == tree.PhaseStopping })
 	return size == 0 || size < len(instances)
 }
 
@@ -205,17 +205,17 @@ func (a *awaitedChildren) checkProgress(children []apitype.ChildStatus) (p child
 		switch {
 		case ch.Supervisor:
 			// A single worker that becomes a set of instances has no status of its own while it stops.
-			if a.verb == "scale" && ch.Status == "stopping" {
+			if a.verb == "scale" && ch.Status == tree.PhaseStopping {
 				p.busy = append(p.busy, ch)
 			}
-		case a.verb == "stop" && slices.Contains([]string{"starting", "running", "backoff", "scheduled"}, ch.Status):
+		case a.verb == "stop" && slices.Contains([]tree.Phase{tree.PhaseStarting, tree.PhaseRunning, tree.PhaseBackoff, tree.PhaseScheduled}, ch.Status):
 			p.failed = append(p.failed, ch) // somebody has started it again
 		case a.verb == "start" && ch.Job != nil:
-		case ch.Status == "stopping", a.verb == "stop" && ch.Status == "pending":
+		case ch.Status == tree.PhaseStopping, a.verb == "stop" && ch.Status == tree.PhasePending:
 			p.busy = append(p.busy, ch)
-		case a.onlyExits, ch.Job != nil, ch.Extra, ch.Status == "finished", ch.Status == "away":
-		case a.verb == "scale" && ch.Status == "stopped": // scale does not undo a stop
-		case hasGivenUp(ch), ch.Status == "stopped", ch.Status == "paused":
+		case a.onlyExits, ch.Job != nil, ch.Extra, ch.Status == tree.PhaseFinished, ch.Status == tree.PhaseAway:
+		case a.verb == "scale" && ch.Status == tree.PhaseStopped: // scale does not undo a stop
+		case hasGivenUp(ch), ch.Status == tree.PhaseStopped, ch.Status == tree.PhasePaused:
 			p.failed = append(p.failed, ch)
 		case IsReady(ch):
 			p.ready = append(p.ready, ch)
@@ -228,13 +228,13 @@ func (a *awaitedChildren) checkProgress(children []apitype.ChildStatus) (p child
 
 // hasGivenUp reports whether a worker has failed, or waits for a retry at its restart limit.
 func hasGivenUp(ch apitype.ChildStatus) bool {
-	return ch.Status == "failed" || ch.Status == "backoff" && ch.Budget.Used > 0 && ch.Budget.Spent()
+	return ch.Status == tree.PhaseFailed || ch.Status == tree.PhaseBackoff && ch.Budget.Used > 0 && ch.Budget.Spent()
 }
 
 // isDownAfterCrash reports whether a worker is down because it has crashed itself, and not because its supervisor has given up.
 func isDownAfterCrash(ch apitype.ChildStatus) bool {
-	isTryingAgain := ch.Status == "backoff" || ch.Status == "starting" && ch.Budget.Used > 0
-	return !ch.Supervisor && (isTryingAgain || ch.Status == "failed" && !releasedtext.HasSupervisorGivenUp(ch))
+	isTryingAgain := ch.Status == tree.PhaseBackoff || ch.Status == tree.PhaseStarting && ch.Budget.Used > 0
+	return !ch.Supervisor && (isTryingAgain || ch.Status == tree.PhaseFailed && !releasedtext.HasSupervisorGivenUp(ch))
 }
 
 func listStatuses(children []apitype.ChildStatus) (items []string) {
@@ -332,7 +332,7 @@ func (a *awaitedChildren) reportChildren(headline string, children []apitype.Chi
 // isEarlierFailure reports whether a worker is still down from a crash before the command. start does not shorten the delay
 // before a restart.
 func (a *awaitedChildren) isEarlierFailure(ch apitype.ChildStatus) bool {
-	return isDownAfterCrash(ch) && ch.Status != "starting" && slices.ContainsFunc(a.before, func(was apitype.ChildStatus) bool {
+	return isDownAfterCrash(ch) && ch.Status != tree.PhaseStarting && slices.ContainsFunc(a.before, func(was apitype.ChildStatus) bool {
 		return was.Path == ch.Path && was.Epoch == ch.Epoch && was.Status == ch.Status
 	})
 }

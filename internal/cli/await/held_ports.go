@@ -93,5 +93,5 @@ func PrintHeldPortOfRollback(ctx context.Context, w io.Writer, cl *client.Client
 // fetchFailedRun returns the output of a worker's last run that has exited.
 func fetchFailedRun(ctx context.Context, cl *client.Client, ch apitype.ChildStatus) quotedRun {
 	lines := Change{}.fetchLastLogLines(ctx, cl, ch.Path, client.LogOptions{Node: ch.Node}, true)
-	return quotedRun{path: ch.Path, lines: lines, isSuperseded: ch.Turn == string(tree.TurnWaits)}
+	return quotedRun{path: ch.Path, lines: lines, isSuperseded: ch.Turn == tree.TurnWaits}
 }

@@ -88,7 +88,7 @@ func (e *ExitCheck) ConfirmExits(ctx context.Context, operation string) error {
 func (e *ExitCheck) fetchUnreachableNodes(ctx context.Context) ([]apitype.NodeStatus, error) {
 	nodes, err := e.cl.Nodes(ctx)
 	return slices.DeleteFunc(nodes, func(n apitype.NodeStatus) bool {
-		return n.Status != "lost" || textutil.IsStoredReasonAgentGone(n.Reason) || e.Node != "" && n.Name != e.Node
+		return n.Status != apitype.NodeLost || textutil.IsStoredReasonAgentGone(n.Reason) || e.Node != "" && n.Name != e.Node
 	}), err
 }
 

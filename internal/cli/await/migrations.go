@@ -26,7 +26,7 @@ func FetchMigrations(ctx context.Context, cl *client.Client, files []tree.Spec) 
 			return nil, err
 		}
 		for _, ch := range before.Children {
-			if ch.Status == "finished" && slices.Contains(paths, ch.Path) {
+			if ch.Status == tree.PhaseFinished && slices.Contains(paths, ch.Path) {
 				migrations = append(migrations, ch.Path)
 			}
 		}

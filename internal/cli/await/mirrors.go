@@ -95,7 +95,7 @@ func (f *conversionFollower) waitForRemaining(ctx context.Context, settled map[s
 	isAwaited := func(v apitype.Volume) bool {
 		t, found := settled[tree.TreeName(v.Name)]
 		needsOperator := t.Rollout != nil || slices.ContainsFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Paused != nil })
-		return found && !needsOperator && v.Mirror != nil && v.Mirror.State == "converting"
+		return found && !needsOperator && v.Mirror != nil && v.Mirror.State == tree.MirrorConverting
 	}
 	for {
 		volumes, err := f.fetchVolumes(ctx)

@@ -13,11 +13,12 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/tree"
 )
 
 // HasWaitForClients reports whether a worker of the deleted trees has not been signalled yet, because its clients must exit first.
 func HasWaitForClients(ctx context.Context, cl *client.Client, names []string) bool {
-	waits := func(ch apitype.ChildStatus) bool { return ch.Status == "stopping" && ch.WaitsFor != "" }
+	waits := func(ch apitype.ChildStatus) bool { return ch.Status == tree.PhaseStopping && ch.WaitsFor != "" }
 	return slices.ContainsFunc(names, func(name string) bool {
 		t, _ := cl.Tree(ctx, name) // waitUntilTreeDeleted asks again, and reports the error
 		return slices.ContainsFunc(t.Children, waits)
@@ -50,12 +51,12 @@ const (
 
 // IsReady reports whether a worker has started and passes its readiness check, on a node that still answers.
 func IsReady(ch apitype.ChildStatus) bool {
-	return ch.Status == "running" && ch.NotReady == "" && !ch.Unreachable
+	return ch.Status == tree.PhaseRunning && ch.NotReady == "" && !ch.Unreachable
 }
 
 // WillFreeRoom reports whether a worker is about to give up its room on a node. A stand-in gives way to an instance that finds
 // no other room.
-func WillFreeRoom(ch apitype.ChildStatus) bool { return ch.StandIn || ch.Status == "stopping" }
+func WillFreeRoom(ch apitype.ChildStatus) bool { return ch.StandIn || ch.Status == tree.PhaseStopping }
 
 // FitsNowhere reports whether no node has room for a worker of the tree t, and no sibling is about to free some.
 func FitsNowhere(t apitype.TreeStatus, ch apitype.ChildStatus) bool {
@@ -70,7 +71,7 @@ func WaitsForMemory(ch apitype.ChildStatus) bool { return ch.WaitsForMemory && !
 
 // DescribeUnready says what a worker that moves or restarts is waiting for.
 func DescribeUnready(ch apitype.ChildStatus) string {
-	state, why := ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" ")
+	state, why := string(ch.Status), strings.TrimPrefix(ch.Reason, ch.Path+" ")
 	switch {
 	case ch.WaitsFor != "":
 		state, why = "waits", ch.WaitsFor
@@ -78,9 +79,9 @@ func DescribeUnready(ch apitype.ChildStatus) string {
 		why = show.ShortStatus(ch)
 	case ch.NotReady != "":
 		state, why = "not ready", ch.NotReady
-	case ch.Status == "running":
+	case ch.Status == tree.PhaseRunning:
 		why = "it must stay ready for min_ready"
-	case ch.Status == "stopped" && why == "": // such as a new instance of a stopped pool
+	case ch.Status == tree.PhaseStopped && why == "": // such as a new instance of a stopped pool
 		why = "it runs after `" + cmdline.Format("start", ch.Path) + "`"
 	}
 	return show.Clean(fmt.Sprintf("%s (%s): %s", ch.Path, state, why))

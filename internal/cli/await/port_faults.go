@@ -59,7 +59,7 @@ func keepFaultyPorts(ports []apitype.Port, trees []string) []apitype.Port {
 func findDeadPort(ports []apitype.Port, nodes []apitype.NodeStatus) *apitype.Port {
 	for i, p := range ports {
 		servesPort := func(n apitype.NodeStatus) bool {
-			return n.Status != "lost" && n.Status != "left" && !slices.ContainsFunc(p.Faults, func(f apitype.Refusal) bool { return f.Node == n.Name })
+			return n.Status != apitype.NodeLost && n.Status != apitype.NodeLeft && !slices.ContainsFunc(p.Faults, func(f apitype.Refusal) bool { return f.Node == n.Name })
 		}
 		if len(nodes) > 0 && !slices.ContainsFunc(nodes, servesPort) {
 			return &ports[i]

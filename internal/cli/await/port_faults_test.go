@@ -24,7 +24,7 @@ func TestPortFaultsOfAppliedTreesAreNamed(t *testing.T) {
 func TestPortIsDeadIfNoRunningNodeServesIt(t *testing.T) {
 	ports := []apitype.Port{{Path: "shop/web", Faults: []apitype.Refusal{{Node: "n1"}}}}
 	for status, want := range map[string]bool{"alive": false, "draining": false, "lost": true, "left": true} {
-		nodes := []apitype.NodeStatus{{Name: "n1", Status: "alive"}, {Name: "n2", Status: status}}
+		nodes := []apitype.NodeStatus{{Name: "n1", Status: "alive"}, {Name: "n2", Status: apitype.NodeState(status)}}
 		if got := findDeadPort(ports, nodes) != nil; got != want {
 			t.Errorf("with a second node that is %s, the port counts as dead: %v", status, got)
 		}

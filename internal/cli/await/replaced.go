@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file notices that somebody has replaced the change for which --wait waits. The tree may then settle, but
@@ -25,8 +26,8 @@ type Revisions map[string]int
 func (r Revisions) checkNotReplaced(ctx context.Context, cl *client.Client, t apitype.TreeStatus) error {
 	awaited := r[t.Name]
 	// A rollback that waits for a migration is shown as halted.
-	isOverdue := t.Rollout != nil && t.Rollout.Status == "halted" && t.Rollout.Migration != "" && !t.Rollout.Correction
-	isRolledBack := t.Rollout != nil && (t.Rollout.Status == "reverting" || t.Rollout.Status == "reverted" || isOverdue)
+	isOverdue := t.Rollout != nil && t.Rollout.Status == tree.RolloutHalted && t.Rollout.Migration != "" && !t.Rollout.Correction
+	isRolledBack := t.Rollout != nil && (t.Rollout.Status == tree.RolloutReverting || t.Rollout.Status == tree.RolloutReverted || isOverdue)
 	switch {
 	case awaited == 0:
 		r[t.Name] = t.Revision

@@ -158,7 +158,7 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 				restartTimeout()
 			}
 			expectsRevert := change.IsRollback && t.Revision == change.Revision || slices.Contains(change.RevertedEarlier, name)
-			if expectsRevert && t.Rollout != nil && t.Rollout.Status == "reverted" {
+			if expectsRevert && t.Rollout != nil && t.Rollout.Status == tree.RolloutReverted {
 				t.Rollout = nil
 			}
 			latest[name] = t
@@ -205,7 +205,7 @@ func explainLostContact(err error, whatContinues string) error {
 // say nothing about why it is not up.
 func isInFirstStart(t apitype.TreeStatus, path string) bool {
 	return slices.ContainsFunc(t.Children, func(ch apitype.ChildStatus) bool {
-		return ch.Path == path && ch.Status == "starting" && ch.Budget.Used == 0
+		return ch.Path == path && ch.Status == tree.PhaseStarting && ch.Budget.Used == 0
 	})
 }
 

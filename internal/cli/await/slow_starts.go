@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/tree"
 )
 
 const (
@@ -40,7 +41,7 @@ func (s *slowStarts) explainWaits(ctx context.Context, t apitype.TreeStatus) {
 	s.explainMissingVolumes(ctx, t)
 	questions := maxSlowStarts - len(s.explained)
 	for _, ch := range t.Children {
-		if questions == 0 || ch.Status != "starting" || ch.PID == 0 || s.explained[ch.Path] || time.Since(ch.Since) < slowStartInterval {
+		if questions == 0 || ch.Status != tree.PhaseStarting || ch.PID == 0 || s.explained[ch.Path] || time.Since(ch.Since) < slowStartInterval {
 			continue
 		}
 		questions--
@@ -57,7 +58,7 @@ func (s *slowStarts) explainWaits(ctx context.Context, t apitype.TreeStatus) {
 // explainMissingVolumes prints why volumes cannot be created, if their workers have waited for some seconds.
 func (s *slowStarts) explainMissingVolumes(ctx context.Context, t apitype.TreeStatus) {
 	waiting := slices.DeleteFunc(slices.Clone(t.Children), func(ch apitype.ChildStatus) bool {
-		return ch.Supervisor || ch.Status != "starting" || ch.PID != 0 || ch.WaitsForMemory || time.Since(ch.Since) < slowStartInterval
+		return ch.Supervisor || ch.Status != tree.PhaseStarting || ch.PID != 0 || ch.WaitsForMemory || time.Since(ch.Since) < slowStartInterval
 	})
 	if len(waiting) == 0 {
 		return
@@ -69,7 +70,7 @@ func (s *slowStarts) explainMissingVolumes(ctx context.Context, t apitype.TreeSt
 	for _, v := range volumes {
 		isAwaited := slices.ContainsFunc(waiting, func(ch apitype.ChildStatus) bool { return IsUserOf(v, ch.Path) })
 		line := "  the volume " + v.Name + " cannot be created on " + v.Node + ": " + v.Fault
-		if isAwaited && v.Status == "creating" && v.Fault != "" && !s.explained[line] && len(s.explained) < maxSlowStarts {
+		if isAwaited && v.Status == apitype.VolumeCreating && v.Fault != "" && !s.explained[line] && len(s.explained) < maxSlowStarts {
 			s.explained[line] = true
 			fmt.Fprintln(s.w, show.Clean(line))
 		}

@@ -72,7 +72,7 @@ func (u *updateSteps) isAdvancing(ctx context.Context, t apitype.TreeStatus) boo
 		}
 	}
 	allowed := max(u.timeout, cmp.Or(f.stepTime, longestStepOf(tree.Spec{})))
-	if r.Status != "reverting" && r.Until != nil {
+	if r.Status != tree.RolloutReverting && r.Until != nil {
 		allowed *= deadlinesPerStep
 	}
 	f.lastTrial = fmt.Sprint(t.Revision, r.Status, r.Done, r.Migration, r.Trying)

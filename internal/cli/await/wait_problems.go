@@ -44,7 +44,7 @@ func newWaitProblems(w io.Writer, cl *client.Client, trees, secretEnv []string) 
 
 // recordProgress notes whether the update of a tree has advanced.
 func (s *waitProblems) recordProgress(t apitype.TreeStatus, now time.Time) {
-	if r := t.Rollout; r != nil && r.Status == "updating" && r.Done > s.done[t.Name] {
+	if r := t.Rollout; r != nil && r.Status == tree.RolloutUpdating && r.Done > s.done[t.Name] {
 		s.done[t.Name], s.advancedAt = r.Done, now
 	}
 }

@@ -30,7 +30,7 @@ func FetchChildReports(ctx context.Context, cl *client.Client, nodes []apitype.N
 	said := make(map[string]*apitype.Says) // by path and node
 	var asking sync.WaitGroup
 	for _, n := range nodes {
-		if n.Children == 0 || n.Status == "suspect" || n.Status == "lost" || n.Status == "left" {
+		if n.Children == 0 || n.Status == apitype.NodeSuspect || n.Status == apitype.NodeLost || n.Status == apitype.NodeLeft {
 			continue
 		}
 		asking.Go(func() {

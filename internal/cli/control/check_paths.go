@@ -48,15 +48,15 @@ func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) 
 // is a dry run worth its cost, which is a copy of the whole state of the cluster.
 func mayBeRefused(t apitype.TreeStatus, target apitype.ChildStatus) bool {
 	// A tree that is being deleted, and a child that was removed from its tree, are stopping.
-	isPausedOrStopping := func(ch apitype.ChildStatus) bool { return ch.Paused != nil || ch.Status == "stopping" }
+	isPausedOrStopping := func(ch apitype.ChildStatus) bool { return ch.Paused != nil || ch.Status == tree.PhaseStopping }
 	if t.Paused != nil || slices.ContainsFunc(t.Children, isPausedOrStopping) {
 		return true
 	}
 	if target.Path == t.Name {
 		return false
 	}
-	isDown := func(ch apitype.ChildStatus) bool { return ch.Supervisor && ch.Status != "running" }
-	hasSupervisorDown := t.Status != "running" && t.Status != "degraded" || slices.ContainsFunc(t.Children, isDown)
+	isDown := func(ch apitype.ChildStatus) bool { return ch.Supervisor && ch.Status != tree.PhaseRunning }
+	hasSupervisorDown := t.Status != tree.TreeRunning && t.Status != tree.TreeDegraded || slices.ContainsFunc(t.Children, isDown)
 	// In a Compose project, a migration keeps running after it was removed.
 	return hasSupervisorDown || target.Job != nil || t.Compose
 }

@@ -165,12 +165,12 @@ func (r restartingChildren) checkProgress(trees []apitype.TreeStatus) (p restart
 	for _, ch := range r.selectWorkers(trees) {
 		was, known := r.before[ch.Path]
 		unchanged := known && ch.Epoch == was.Epoch
-		crashed := !unchanged && ch.Status == "backoff" || was.Status == "running" && ch.Budget.Used > was.Budget.Used
+		crashed := !unchanged && ch.Status == tree.PhaseBackoff || was.Status == tree.PhaseRunning && ch.Budget.Used > was.Budget.Used
 		switch {
-		case ch.Status == "stopped", ch.Status == "finished", ch.Status == "away":
+		case ch.Status == tree.PhaseStopped, ch.Status == tree.PhaseFinished, ch.Status == tree.PhaseAway:
 		case ch.WaitsFor != "" && unchanged:
 			p.busy = append(p.busy, await.DescribeUnready(ch))
-		case ch.RestartFailed != "", ch.Status == "failed", ch.Nowhere && !ch.Extra && !was.Nowhere, crashed:
+		case ch.RestartFailed != "", ch.Status == tree.PhaseFailed, ch.Nowhere && !ch.Extra && !was.Nowhere, crashed:
 			p.failed = append(p.failed, ch)
 		case ch.Nowhere && was.Nowhere:
 		case await.WaitsForMemory(ch): // first, because the progress line names only a few

@@ -99,7 +99,7 @@ func cancelBackup(c *cli.Context, cl *client.Client, request apitype.RunJob) err
 
 // jobExitCode returns the exit code that a shell would give for a finished run.
 func jobExitCode(run apitype.JobRun) int {
-	switch status := tree.RunStatus(run.Status); {
+	switch status := run.Status; {
 	case status == tree.RunSucceeded:
 		return exit.Done
 	case status == tree.RunTimedOut:

@@ -220,7 +220,7 @@ var errStartTimeout = errors.New("the nodes did not find each other")
 
 func countAliveNodes(st apitype.Status) (n int) {
 	for _, s := range st.Nodes {
-		if s.Status == "alive" {
+		if s.Status == apitype.NodeAlive {
 			n++
 		}
 	}

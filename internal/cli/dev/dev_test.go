@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/node"
+	"github.com/selfware/selfware/tree"
 )
 
 func TestFreeBlock(t *testing.T) {
@@ -69,7 +70,7 @@ func status(children ...apitype.ChildStatus) apitype.Status {
 }
 
 func TestSettled(t *testing.T) {
-	child := func(s string) apitype.ChildStatus { return apitype.ChildStatus{Path: "shop/a", Status: s} }
+	child := func(s string) apitype.ChildStatus { return apitype.ChildStatus{Path: "shop/a", Status: tree.Phase(s)} }
 	tests := []struct {
 		name      string
 		status    apitype.Status

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/tree"
 )
 
 func (d *devCluster) printf(format string, args ...any) { fmt.Fprintf(d.cfg.Out, format, args...) }
@@ -70,7 +71,7 @@ func isSettled(st apitype.Status, processes int) bool {
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
 			switch ch.Status {
-			case "starting", "stopping", "backoff":
+			case tree.PhaseStarting, tree.PhaseStopping, tree.PhaseBackoff:
 				return false
 			}
 		}
@@ -101,7 +102,7 @@ func chooseChildToKill(st apitype.Status) (first apitype.ChildStatus, found bool
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
 			switch {
-			case ch.Supervisor || ch.Status != "running" || ch.PID <= 0:
+			case ch.Supervisor || ch.Status != tree.PhaseRunning || ch.PID <= 0:
 			case len(publishedAddresses(ch)) == 0:
 				return ch, true
 			case !found:

@@ -78,11 +78,11 @@ func (s *inspectionTarget) connectAndListNodes(ctx context.Context, t connect.Ta
 		return errors.New("the node has not joined its cluster yet")
 	}
 	rank := func(n apitype.NodeStatus) int {
-		return slices.Index([]bool{n.ID == s.settings.ID, n.Status != "alive", n.Voter, true}, true)
+		return slices.Index([]bool{n.ID == s.settings.ID, n.Status != apitype.NodeAlive, n.Voter, true}, true)
 	}
 	slices.SortStableFunc(nodes, func(a, b apitype.NodeStatus) int { return rank(a) - rank(b) })
 	for _, n := range nodes {
-		if n.Status != "left" && !slices.Contains(s.nodes, n.Name) {
+		if n.Status != apitype.NodeLeft && !slices.Contains(s.nodes, n.Name) {
 			s.nodes = append(s.nodes, n.Name)
 		}
 	}

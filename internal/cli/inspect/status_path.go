@@ -47,7 +47,9 @@ func narrowProblems(o view.Overview, trees []apitype.TreeStatus, path string) vi
 		return o
 	}
 	isWaiting := slices.ContainsFunc(trees, func(t apitype.TreeStatus) bool {
-		return slices.ContainsFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Status == "pending" || ch.Status == "starting" })
+		return slices.ContainsFunc(t.Children, func(ch apitype.ChildStatus) bool {
+			return ch.Status == tree.PhasePending || ch.Status == tree.PhaseStarting
+		})
 	})
 	all := len(o.Problems)
 	o.Problems = slices.DeleteFunc(o.Problems, func(p view.Problem) bool {

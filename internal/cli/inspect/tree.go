@@ -118,7 +118,7 @@ func showTreeFile(c *cli.Context, cl *client.Client, names []string) error {
 // fetchRootSupervisor returns the status of the tree's top supervisor. Its strategy has to be read from
 // the tree file.
 func fetchRootSupervisor(ctx context.Context, cl *client.Client, t apitype.TreeStatus) apitype.ChildStatus {
-	r := apitype.ChildStatus{Path: t.Name, Supervisor: true, Status: t.Status}
+	r := apitype.ChildStatus{Path: t.Name, Supervisor: true, Status: tree.Phase(t.Status)}
 	if s, err := treefile.Fetch(ctx, cl, t.Name); err == nil {
 		r.Strategy = string(s.Strategy)
 	}

@@ -59,7 +59,7 @@ func showRemovedChild(c *cli.Context, cl *client.Client, err error) error {
 	if failed != nil {
 		return err
 	}
-	y := apitype.Why{Child: apitype.ChildStatus{Path: name, Status: "removed"}}
+	y := apitype.Why{Child: apitype.ChildStatus{Path: name, Status: apitype.PhaseRemoved}}
 	for _, e := range events {
 		if e.Decision != nil && e.Path == name {
 			y.Decisions, y.DecidedAt = append(y.Decisions, *e.Decision), append(y.DecidedAt, e.At)

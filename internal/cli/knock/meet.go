@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/internal/wire/link"
 )
@@ -27,11 +28,12 @@ type Newcomer struct {
 
 // member is a node of the cluster, as its API lists it.
 type member struct {
-	ID, Name, Address, Status string
-	Leader                    bool
+	ID, Name, Address string
+	Status            apitype.NodeState
+	Leader            bool
 }
 
-func (m member) isAlive() bool { return m.Status != "lost" && m.Status != "left" }
+func (m member) isAlive() bool { return m.Status != apitype.NodeLost && m.Status != apitype.NodeLeft }
 
 // reachCheck holds the state of one call of Meet.
 type reachCheck struct {

@@ -36,8 +36,8 @@ type logSource struct {
 // earlierLogs reads the logs of some workers on all nodes except the one where each runs or last ran.
 type earlierLogs struct {
 	logReader
-	statuses map[string]string // of the nodes, by name; nil if the caller may not list them
-	allNodes bool              // also ask the nodes that a child's decisions do not name
+	statuses map[string]apitype.NodeState // of the nodes, by name; nil if the caller may not list them
+	allNodes bool                         // also ask the nodes that a child's decisions do not name
 
 	mu       sync.Mutex
 	failures map[string]string // why a node could not be asked, by its name
@@ -123,7 +123,7 @@ func (e *earlierLogs) listNodes(ctx context.Context, workers int) {
 	if err != nil {
 		return // the decisions still name the recent nodes
 	}
-	e.statuses = make(map[string]string, len(nodes))
+	e.statuses = make(map[string]apitype.NodeState, len(nodes))
 	for _, n := range nodes {
 		e.statuses[n.Name] = n.Status
 	}
@@ -217,9 +217,9 @@ func (e *earlierLogs) canAsk(node string) bool {
 	switch status, isMember := e.statuses[node]; {
 	case !isMember && e.statuses != nil && node != e.opt.Node: // --node may be an id
 		e.recordFailure(node, "it is no longer in the cluster")
-	case status == "left":
+	case status == apitype.NodeLeft:
 		e.recordFailure(node, "it is stopped")
-	case status == "lost" || status == "suspect":
+	case status == apitype.NodeLost || status == apitype.NodeSuspect:
 		e.recordFailure(node, "it is unreachable")
 	}
 	return !e.hasFailed(node)

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/tree"
 )
 
 // maxListedArrivals is how many moved children are listed with their new node.
@@ -42,7 +43,7 @@ func selectRunningWorkers(trees []apitype.TreeStatus, include func(apitype.Child
 func (m movingChildren) dropBrokenNames(before []apitype.TreeStatus) {
 	for _, t := range before {
 		for _, ch := range t.Children {
-			if ch.Named && (ch.Status != "running" || ch.NotReady != "" || ch.Budget.Used > 0) {
+			if ch.Named && (ch.Status != tree.PhaseRunning || ch.NotReady != "" || ch.Budget.Used > 0) {
 				delete(m.before, ch.Path)
 			}
 		}
@@ -114,7 +115,7 @@ func printArrivals(w io.Writer, arrived []string) {
 func (m movingChildren) dropUnaffected(trees []apitype.TreeStatus) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && (ch.PID == was.PID || ch.MaySleep()) && ch.Status != "stopping" && ch.WaitsFor == "" {
+			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && (ch.PID == was.PID || ch.MaySleep()) && ch.Status != tree.PhaseStopping && ch.WaitsFor == "" {
 				delete(m.before, ch.Path)
 			}
 		}
@@ -147,9 +148,9 @@ func (m movingChildren) checkProgress(trees []apitype.TreeStatus) (f moveProgres
 			f.fingerprint += fmt.Sprintln(ch.Path, ch.Epoch, ch.Status)
 			runs := ch.HasRun()
 			switch {
-			case ch.Status == "failed", await.FitsNowhere(t, ch):
+			case ch.Status == tree.PhaseFailed, await.FitsNowhere(t, ch):
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s is not running on any node: %s", ch.Path, ch.Reason)))
-			case ch.WaitsFor != "" && ch.Node == was.Node, !await.IsReady(ch) && slices.Contains([]string{"stopping", "pending", "backoff", "starting", "running"}, ch.Status):
+			case ch.WaitsFor != "" && ch.Node == was.Node, !await.IsReady(ch) && slices.Contains([]tree.Phase{tree.PhaseStopping, tree.PhasePending, tree.PhaseBackoff, tree.PhaseStarting, tree.PhaseRunning}, ch.Status):
 				f.moving = append(f.moving, await.DescribeUnready(ch))
 			case runs && m.to != "" && ch.Node != m.to, runs && m.to == "" && ch.Node == was.Node:
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs on %s, not where it should: `%s` shows the reason", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/fakeapi"
+	"github.com/selfware/selfware/tree"
 )
 
 func TestDrainDoesNotWaitForBrokenNames(t *testing.T) {
@@ -41,7 +42,7 @@ func TestArrive(t *testing.T) {
 		if status == "running" || status == "stopping" {
 			pid = int(epoch)
 		}
-		return []apitype.ChildStatus{{Path: "a/b", Status: status, Node: node, Epoch: epoch, PID: pid, Reason: "that is so"}}
+		return []apitype.ChildStatus{{Path: "a/b", Status: tree.Phase(status), Node: node, Epoch: epoch, PID: pid, Reason: "that is so"}}
 	}
 	lost := child("pending", "", 2)
 	lost[0].Nowhere = true

@@ -68,8 +68,10 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	// If the node runs, an unavailable volume is on another node of the same name.
-	isLost := slices.ContainsFunc(st.Nodes, func(n apitype.NodeStatus) bool { return n.Name == e.node && n.Status == "lost" })
-	volumes, err := newVolumeFollower(c, cl, func(v apitype.Volume) bool { return v.Node == e.node && (v.Status != "unavailable" || isLost) })
+	isLost := slices.ContainsFunc(st.Nodes, func(n apitype.NodeStatus) bool { return n.Name == e.node && n.Status == apitype.NodeLost })
+	volumes, err := newVolumeFollower(c, cl, func(v apitype.Volume) bool {
+		return v.Node == e.node && (v.Status != apitype.VolumeUnavailable || isLost)
+	})
 	if err != nil {
 		return err
 	}
@@ -290,7 +292,7 @@ func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error
 	for _, n := range st.Nodes {
 		if n.Name == d.node || n.ID == d.node {
 			name, children = n.Name, n.Children
-		} else if n.Status == "suspect" && n.Paused == nil { // it answers again or is lost within seconds
+		} else if n.Status == apitype.NodeSuspect && n.Paused == nil { // it answers again or is lost within seconds
 			s.suspects = append(s.suspects, show.Clean(n.Name))
 		}
 	}

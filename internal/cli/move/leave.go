@@ -111,7 +111,7 @@ func checkStoreOfLeaver(c *cli.Context, cl *client.Client, st apitype.Status, no
 		return "Its store may still have data of volumes. Do not trust that data, but restore backups with `selfware-node volumes restore VOLUME`.", nil
 	}
 	i := slices.IndexFunc(st.Nodes, func(n apitype.NodeStatus) bool { return n.Name == node })
-	if i < 0 || st.Nodes[i].Status == "lost" || st.Nodes[i].Status == "left" {
+	if i < 0 || st.Nodes[i].Status == apitype.NodeLost || st.Nodes[i].Status == apitype.NodeLeft {
 		return mayHaveData, nil
 	}
 	all, err := cl.Problems(c.Context)
@@ -128,7 +128,7 @@ func checkStoreOfLeaver(c *cli.Context, cl *client.Client, st apitype.Status, no
 		show.Problems(&text, view.Overview{Sentence: sentence, Now: all.Now, Problems: stranded}, len(stranded), show.Style{})
 		return "", errors.New(strings.TrimSpace(text.String()))
 	}
-	isKnown := st.Nodes[i].Status != "suspect" && len(all.Problems) >= all.Act+all.Watch+all.Notes
+	isKnown := st.Nodes[i].Status != apitype.NodeSuspect && len(all.Problems) >= all.Act+all.Watch+all.Notes
 	if !isKnown || c.IsSet("lose") || len(listKept(view.ReplacedDataKept)) > 0 {
 		return mayHaveData, nil
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/tree"
 )
 
 // volumeClient is the part of *client.Client that following volumes needs.
@@ -95,7 +96,7 @@ func (f *volumeFollower) addLinkedChildren(m movingChildren, trees []apitype.Tre
 func (f *volumeFollower) addWaitingUsers(m movingChildren, trees []apitype.TreeStatus) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if ch.PID != 0 || ch.Job != nil || ch.Extra || !slices.Contains([]string{"pending", "starting", "backoff"}, ch.Status) {
+			if ch.PID != 0 || ch.Job != nil || ch.Extra || !slices.Contains([]tree.Phase{tree.PhasePending, tree.PhaseStarting, tree.PhaseBackoff}, ch.Status) {
 				continue
 			}
 			if home := f.findHome(ch.Path); home != "" {
@@ -117,7 +118,7 @@ func (f *volumeFollower) poll(ctx context.Context) error {
 	f.latest = slices.DeleteFunc(all, func(v apitype.Volume) bool { return f.before[v.Name].Name == "" })
 	for _, v := range f.latest {
 		switch {
-		case v.Status == "moving":
+		case v.Status == apitype.VolumeMoving:
 			f.reportMove(ctx, v)
 		case f.hasMoved(v):
 			f.printOnce(f.out, "moved "+v.Name, "  volume "+v.Name+" is on "+v.Node)
@@ -128,12 +129,12 @@ func (f *volumeFollower) poll(ctx context.Context) error {
 
 func (f *volumeFollower) reportMove(ctx context.Context, v apitype.Volume) {
 	t := v.Transfer
-	if t.Phase == "choosing" {
+	if t.Phase == tree.TransferChoosing {
 		return
 	}
 	if line := f.commands.DescribeWait(ctx, f.cl, f.listVolumesMovingWith(v)...); line != "" {
 		f.printOnce(f.out, line, "  "+line)
-	} else if t.Phase != "stopping" && f.restartTimeout != nil {
+	} else if t.Phase != tree.TransferStopping && f.restartTimeout != nil {
 		f.restartTimeout()
 	}
 	step := "  copying volume %s from %s to %s"
@@ -183,7 +184,7 @@ func (f *volumeFollower) hasFailedAgain(v apitype.Volume) bool {
 func (f *volumeFollower) describeProgress() string {
 	var parts []string
 	for _, v := range f.latest {
-		if v.Status == "moving" {
+		if v.Status == apitype.VolumeMoving {
 			parts = append(parts, v.Name+" ("+show.VolumeProgress(v)+")")
 		}
 	}
@@ -215,7 +216,7 @@ func (f *volumeFollower) waitUntilMoved(ctx context.Context, to string) error {
 
 func (f *volumeFollower) notMovedError(to string) (err error) {
 	for _, v := range f.latest {
-		if v.Node == to || to == "" && f.hasMoved(v) || f.before[v.Name].Status == "creating" {
+		if v.Node == to || to == "" && f.hasMoved(v) || f.before[v.Name].Status == apitype.VolumeCreating {
 			continue
 		}
 		why := "the move was cancelled"
@@ -243,7 +244,7 @@ func (f *volumeFollower) unfinishedError(ctx context.Context) (err error) {
 // because the drain tries again.
 func (f *volumeFollower) cannotLeave(v apitype.Volume) bool {
 	awaitsRetry := v.AwaitsRetry && !f.hasFailedAgain(v)
-	return v.Status == "unavailable" || v.Stays != "" && !awaitsRetry
+	return v.Status == apitype.VolumeUnavailable || v.Stays != "" && !awaitsRetry
 }
 
 // leaving returns the volumes that a drain is moving or is about to move.

@@ -102,7 +102,7 @@ func waitForSecrets(c *cli.Context, cl *client.Client, change await.Change, secr
 			return err
 		}
 		trees = append(trees, name)
-		if t.Rollout != nil && t.Rollout.Status == "reverted" {
+		if t.Rollout != nil && t.Rollout.Status == tree.RolloutReverted {
 			change.RevertedEarlier = append(change.RevertedEarlier, name)
 		}
 	}

@@ -51,13 +51,13 @@ func Backups(w io.Writer, list apitype.Backups, allRuns bool, s Style) {
 func describeRepositoryCheck(c apitype.RepositoryCheck) string {
 	check := "The check of its repository at " + formatInstant(c.At)
 	switch {
-	case c.Status == "off":
+	case c.Status == apitype.CheckOff:
 		return "Its repository is not checked (check: false)."
-	case c.Status == "pending":
+	case c.Status == apitype.CheckPending:
 		return "Its repository has not been checked yet."
-	case c.Status == "damaged":
+	case c.Status == apitype.CheckDamaged:
 		return check + " found damage: " + c.Fault
-	case c.Status != "passed":
+	case c.Status != apitype.CheckPassed:
 		return check + " did not finish: " + c.Fault
 	case c.AllData:
 		return check + " passed, and read all data."

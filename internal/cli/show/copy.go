@@ -16,7 +16,7 @@ func describeOnlyVoter(nodes []apitype.NodeStatus) string {
 		case n.Voter:
 			voter, voters = n.Name, voters+1
 			continue
-		case n.Status != "left":
+		case n.Status != apitype.NodeLeft:
 			others++
 		}
 		if n.Copy != nil {

@@ -63,7 +63,7 @@ func (w *Wait) minRecoveryTime() time.Duration { return max(w.Stable, w.StableAf
 func (t *settlingTree) findUnrecovered(timedOut bool) *runHistory {
 	for _, ch := range t.tree.Children {
 		h := t.runs[ch.Path]
-		if h == nil || h.needs == 0 || t.workers[ch.Path].Status != "running" {
+		if h == nil || h.needs == 0 || t.workers[ch.Path].Status != tree.PhaseRunning {
 			continue
 		}
 		isExcused := timedOut && h.crashes == 1 && time.Since(h.upSince) >= t.minRecoveryTime()

@@ -81,7 +81,7 @@ func (t *settlingTree) gaveUpError() error {
 		}
 		next = fmt.Sprintf("apply a fixed file, or fix the cause and run `%s`", cmdline.Format("start", failed))
 	}
-	if t.tree.Status != "failed" { // the other children serve with the change
+	if t.tree.Status != tree.TreeFailed { // the other children serve with the change
 		result += "; the change stays applied"
 	}
 	if failure.path == "" {
@@ -93,11 +93,11 @@ func (t *settlingTree) gaveUpError() error {
 // firstFailedPath returns the tree's name if the whole tree has failed, or else the first supervisor or
 // worker that has failed, or "".
 func (t *settlingTree) firstFailedPath() string {
-	if t.tree.Status == "failed" {
+	if t.tree.Status == tree.TreeFailed {
 		return t.tree.Name
 	}
 	for _, ch := range t.tree.Children {
-		if ch.Job == nil && !ch.Named && ch.Status == "failed" && !waitsBehindCanary(t.tree, ch) {
+		if ch.Job == nil && !ch.Named && ch.Status == tree.PhaseFailed && !waitsBehindCanary(t.tree, ch) {
 			return ch.Path
 		}
 	}
@@ -107,7 +107,7 @@ func (t *settlingTree) firstFailedPath() string {
 // timeoutError reports a tree that has not settled when the time is up.
 func (t *settlingTree) timeoutError(headline string) error {
 	result := "the change stays applied, and the cluster keeps trying"
-	if r := t.tree.Rollout; r != nil && r.Status == "reverting" {
+	if r := t.tree.Rollout; r != nil && r.Status == tree.RolloutReverting {
 		result = "the rollback has not finished, and the cluster keeps trying to run the previous revision"
 		if r.Why != "" {
 			result += "; the cause of the rollback: " + Clean(r.Why)
@@ -126,7 +126,7 @@ func (t *settlingTree) timeoutError(headline string) error {
 }
 
 func isStartingWorker(ch apitype.ChildStatus) bool {
-	return !ch.Supervisor && (ch.Status == "starting" || ch.Status == "backoff" || isUnready(ch))
+	return !ch.Supervisor && (ch.Status == tree.PhaseStarting || ch.Status == tree.PhaseBackoff || isUnready(ch))
 }
 
 // failureReport says which worker failed, where and why, what it wrote, what followed, and what to do.

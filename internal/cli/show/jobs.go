@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/simulate"
+	"github.com/selfware/selfware/tree"
 )
 
 // runTimeLayout formats the times of runs, which are printed in the reader's zone.
@@ -19,7 +20,7 @@ const runTimeLayout = "2006-01-02 15:04:05 MST"
 func describeJob(ch apitype.ChildStatus) string {
 	text := ""
 	switch {
-	case ch.Status != "scheduled" && ch.Status != "running":
+	case ch.Status != tree.PhaseScheduled && ch.Status != tree.PhaseRunning:
 		text = ch.Reason
 	case ch.Paused != nil:
 		text = describePause(ch.Paused)
@@ -44,7 +45,7 @@ func describeNextRun(j *apitype.JobStatus) string {
 
 // RunEnd says how a run has ended: "failed (exit code 3)".
 func RunEnd(r apitype.JobRun) string {
-	verb := strings.NewReplacer("_", " ", "cancelled", "was cancelled").Replace(r.Status)
+	verb := strings.NewReplacer("_", " ", "cancelled", "was cancelled").Replace(string(r.Status))
 	return fmt.Sprintf("%s (%s)", verb, Clean(r.Reason))
 }
 
@@ -85,7 +86,7 @@ func describeRunningCount(children []apitype.ChildStatus) string {
 			jobs++
 		case !ch.Supervisor && !ch.Extra:
 			workers++
-			if ch.Status == "running" {
+			if ch.Status == tree.PhaseRunning {
 				running++
 			}
 			if status, _ := ch.ShownStatus(); status == apitype.StatusAsleep {

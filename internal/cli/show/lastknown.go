@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/tree"
 )
 
 // LastKnown prints a notice that the following output is the last state that a node knows, with the time
@@ -28,7 +29,7 @@ const dateTimeLayout = "2006-01-02 15:04:05.000 -07:00"
 // children.
 func Doubt(nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 	hasLeader := slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Leader })
-	statusOf := make(map[string]string)
+	statusOf := make(map[string]apitype.NodeState)
 	for _, n := range nodes {
 		statusOf[n.Name] = n.Status
 	}
@@ -36,24 +37,24 @@ func Doubt(nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 		t := &trees[i]
 		for j := range t.Children {
 			ch := &t.Children[j]
-			if ch.Supervisor || !ch.HasRun() || hasLeader && ch.Status != "running" {
+			if ch.Supervisor || !ch.HasRun() || hasLeader && ch.Status != tree.PhaseRunning {
 				continue
 			}
 			switch node := statusOf[ch.Node]; {
-			case node == "suspect" && hasLeader:
+			case node == apitype.NodeSuspect && hasLeader:
 				ch.Reason = fmt.Sprintf("it was %s when last seen, but its node %s is suspect", ch.Status, ch.Node)
-			case node == "suspect", node == "lost":
+			case node == apitype.NodeSuspect, node == apitype.NodeLost:
 				ch.Reason = fmt.Sprintf("it was %s when last seen, but %s is unreachable", ch.Status, ch.Node)
 			case ch.Exclusive && !hasLeader:
 				ch.Reason = fmt.Sprintf("it was %s when last seen, but exclusive children stop when there is no leader", ch.Status)
 			default:
 				continue
 			}
-			ch.Status = "unknown"
+			ch.Status = apitype.PhaseUnknown
 			if !hasLeader {
-				t.Status = "unknown"
-			} else if t.Status == "running" {
-				t.Status = "degraded"
+				t.Status = apitype.TreeUnknown
+			} else if t.Status == tree.TreeRunning {
+				t.Status = tree.TreeDegraded
 			}
 		}
 	}
@@ -71,7 +72,7 @@ func NoMajority(nodes []apitype.NodeStatus) string {
 		if n.Voter {
 			voters++
 		}
-		if n.Voter && n.Status == "suspect" {
+		if n.Voter && n.Status == apitype.NodeSuspect {
 			silent = append(silent, Clean(n.Name))
 		}
 	}

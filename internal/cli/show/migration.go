@@ -16,7 +16,7 @@ func describeEndOfMigration(t apitype.TreeStatus, path string) string {
 		run = t.Children[i]
 	}
 	advice := "end this run with "
-	if run.Status == string(tree.PhasePending) { // a kept run, whose process no command reaches
+	if run.Status == tree.PhasePending { // a kept run, whose process no command reaches
 		advice = "power its lost machine off, and only then " + advice
 	}
 	if run.Revision == 0 { // the file no longer has it
@@ -39,5 +39,5 @@ func describeOverdueMigration(t apitype.TreeStatus) (result, next string) {
 // isHeldUpByMigration reports whether the migration that the update has last waited for still runs with an earlier revision.
 func (t *settlingTree) isHeldUpByMigration() bool {
 	run := t.workers[t.lastMigration]
-	return (run.Status == "running" || run.Status == "stopping") && run.Revision != t.tree.Revision
+	return (run.Status == tree.PhaseRunning || run.Status == tree.PhaseStopping) && run.Revision != t.tree.Revision
 }

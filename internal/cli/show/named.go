@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file is about named pools in a Wait. Each instance may be broken for a reason of its own, so a pool needs only one that works.
@@ -15,7 +16,7 @@ import (
 func findNamedPools(t apitype.TreeStatus) map[string]bool {
 	pools := make(map[string]bool)
 	for _, ch := range t.Children {
-		if ch.Named && !slices.Contains([]string{"stopped", "finished", "paused"}, ch.Status) {
+		if ch.Named && !slices.Contains([]tree.Phase{tree.PhaseStopped, tree.PhaseFinished, tree.PhasePaused}, ch.Status) {
 			pools[path.Dir(ch.Path)] = true
 		}
 	}
@@ -33,7 +34,7 @@ type namedRun struct {
 func (t *settlingTree) updateNamedPools(now apitype.TreeStatus) {
 	unproven, since := findNamedPools(now), make(map[namedRun]time.Time)
 	for _, ch := range now.Children {
-		if !ch.Named || ch.Status != "running" || !isSteady(ch) {
+		if !ch.Named || ch.Status != tree.PhaseRunning || !isSteady(ch) {
 			continue
 		}
 		run := namedRun{ch.Path, ch.Epoch}

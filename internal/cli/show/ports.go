@@ -29,7 +29,7 @@ func Ports(w io.Writer, all []apitype.Port, s Style) {
 		if p.Clients != nil {
 			open, held = numberCell(p.Clients.Open), numberCell(p.Clients.Held)
 		}
-		t.addRow(textCell(p.Path+":"+p.Name), textCell(formatPortAddress(p.PortAddress)), published, textCell(p.Status), cellOrDash(formatBackendNodes(p)), open, held, textCell(describePortFaults(p)))
+		t.addRow(textCell(p.Path+":"+p.Name), textCell(formatPortAddress(p.PortAddress)), published, textCell(string(p.Status)), cellOrDash(formatBackendNodes(p)), open, held, textCell(describePortFaults(p)))
 	}
 	t.print(w, "")
 	if slices.ContainsFunc(all, func(p apitype.Port) bool { return p.HasSockets }) {
@@ -88,7 +88,7 @@ func printChildPorts(w io.Writer, y apitype.Why) {
 		if p.Publish != 0 {
 			line += ", published on " + strconv.Itoa(p.Publish)
 		}
-		fmt.Fprintln(w, Clean(textutil.JoinClauses(line+": "+p.Status, describePortFaults(p))))
+		fmt.Fprintln(w, Clean(textutil.JoinClauses(line+": "+string(p.Status), describePortFaults(p))))
 	}
 }
 

@@ -54,7 +54,7 @@ func RestorePreview(w io.Writer, b apitype.Backup, p apitype.RestorePreview, oth
 func warnOfFailovers(volumes []apitype.Volume) (lines []string) {
 	const format = "Warning: %s has failed over from %s to %s, and is healthy. The loss of %[2]s is no reason to restore it."
 	for _, v := range volumes {
-		if v.Status == "ready" && v.Mirror != nil && v.Mirror.FailedOverFrom != "" {
+		if v.Status == apitype.VolumeReady && v.Mirror != nil && v.Mirror.FailedOverFrom != "" {
 			lines = append(lines, fmt.Sprintf(format, v.Name, v.Mirror.FailedOverFrom, v.Node))
 		}
 	}
@@ -116,7 +116,7 @@ func RestoreCandidates(backups []apitype.Backup, into string) (lines []string) {
 // describeEffectsOfRestore says what happens to the present data and to the users of volumes. node is "" if it is not known.
 func describeEffectsOfRestore(node string, volumes []apitype.Volume) (lines []string) {
 	home := volumes[0].Node
-	if volumes[0].Status == "unavailable" {
+	if volumes[0].Status == apitype.VolumeUnavailable {
 		lines = append(lines, "If "+home+" returns, it keeps the present data until you delete it.")
 	} else if volumes[0].Mirror != nil {
 		lines = append(lines, home+" keeps the present data for a day, below mirrors/ in its store.")

@@ -79,7 +79,7 @@ func settleOn(t *testing.T, status apitype.TreeStatus, events ...apitype.Event) 
 func TestWaitSucceedsAtTheCanary(t *testing.T) {
 	for _, oldInstance := range []string{"running", "backoff", "failed"} {
 		status := atCanary()
-		status.Children[1].Status = oldInstance
+		status.Children[1].Status = tree.Phase(oldInstance)
 		out, err := settleOn(t, status)
 		if err != nil {
 			t.Errorf("with an old instance that is %s: %v", oldInstance, err)

@@ -12,18 +12,19 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
 )
 
 // isRolling reports whether an update is in progress and continues by itself.
 func isRolling(r *apitype.Rollout) bool {
-	return r != nil && (r.Status == "updating" || r.Status == "reverting")
+	return r != nil && (r.Status == tree.RolloutUpdating || r.Status == tree.RolloutReverting)
 }
 
 // isRolledBack reports whether the rollback of a failed update has finished.
-func isRolledBack(r *apitype.Rollout) bool { return r != nil && r.Status == "reverted" }
+func isRolledBack(r *apitype.Rollout) bool { return r != nil && r.Status == tree.RolloutReverted }
 
 // isHalted reports whether an update waits for an operator.
-func isHalted(r *apitype.Rollout) bool { return r != nil && r.Status == "halted" }
+func isHalted(r *apitype.Rollout) bool { return r != nil && r.Status == tree.RolloutHalted }
 
 // isAtCanary reports whether an update has updated its canary instances, and waits for an operator.
 func isAtCanary(r *apitype.Rollout) bool { return isHalted(r) && r.Canary }
@@ -48,9 +49,9 @@ func describeRevision(t apitype.TreeStatus, ch apitype.ChildStatus) string {
 // describeUpdateTurn describes the state of a running child in an update.
 func describeUpdateTurn(ch apitype.ChildStatus) string {
 	switch ch.Turn {
-	case "waits":
+	case tree.TurnWaits:
 		return "waiting to be updated"
-	case "tries":
+	case tree.TurnTries:
 		return "is being updated"
 	}
 	return ""
@@ -61,14 +62,14 @@ func describeRollout(r *apitype.Rollout, s Style) string {
 	if isAtCanary(r) {
 		return fmt.Sprintf("%s (%d of %d done): the canary is updated (continue with `rollout resume`, or roll back with `rollout revert`)", s.colorize(yellow, "waiting"), r.Done, r.Total)
 	}
-	line := s.colorize(colorOf(r.Status), r.Status)
+	line := s.colorize(colorOf(r.Status), string(r.Status))
 	if r.Paused {
-		line = s.colorize(yellow, r.Status)
+		line = s.colorize(yellow, string(r.Status))
 	}
 	switch {
-	case r.Status == "reverted" && !r.RevertedAt.IsZero():
+	case r.Status == tree.RolloutReverted && !r.RevertedAt.IsZero():
 		line += " to the previous revision at " + r.RevertedAt.Local().Format(time.DateTime)
-	case r.Status == "reverted":
+	case r.Status == tree.RolloutReverted:
 		line += " to the previous revision"
 	case r.Total > 0:
 		line += fmt.Sprintf(" (%d of %d done)", r.Done, r.Total)

@@ -93,7 +93,7 @@ func (w *Wait) confirmAndPrint(trees []*settlingTree) error {
 	if w.Confirm != nil {
 		if err := w.Confirm(); err != nil {
 			for _, t := range trees {
-				err = fmt.Errorf("%w\n%s", err, t.formatResult("tree "+Clean(t.tree.Name)+" is "+t.tree.Status))
+				err = fmt.Errorf("%w\n%s", err, t.formatResult("tree "+Clean(t.tree.Name)+" is "+string(t.tree.Status)))
 			}
 			return err
 		}
@@ -152,8 +152,8 @@ func pathColumnWidth(t apitype.TreeStatus) int {
 
 // printChildRow prints the path, status and node of a worker, and a note.
 func printChildRow(w io.Writer, ch apitype.ChildStatus, pathWidth int, s Style) {
-	if ch.Status == "running" && ch.Unreachable {
-		ch.Status, ch.Reason = "unknown", ShortStatus(ch)
+	if ch.Status == tree.PhaseRunning && ch.Unreachable {
+		ch.Status, ch.Reason = apitype.PhaseUnknown, ShortStatus(ch)
 	}
 	line := fmt.Sprintf("  %-*s  %s", pathWidth, Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
 	if ch.Node != "" {
@@ -170,7 +170,7 @@ func printChildRow(w io.Writer, ch apitype.ChildStatus, pathWidth int, s Style) 
 func describePausedChildren(t apitype.TreeStatus) string {
 	paused, which := 0, ""
 	for _, ch := range t.Children {
-		if ch.Paused != nil && ch.Turn == "waits" {
+		if ch.Paused != nil && ch.Turn == tree.TurnWaits {
 			paused, which = paused+1, Clean(ch.Path)
 		}
 	}
@@ -199,7 +199,7 @@ func Unsettled(t apitype.TreeStatus) string {
 
 func unsettledWorkers(t apitype.TreeStatus) []apitype.ChildStatus {
 	return slices.DeleteFunc(slices.Clone(t.Children), func(ch apitype.ChildStatus) bool {
-		return ch.Supervisor || !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]string{"running", "finished", "scheduled"}, ch.Status)
+		return ch.Supervisor || !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]tree.Phase{tree.PhaseRunning, tree.PhaseFinished, tree.PhaseScheduled}, ch.Status)
 	})
 }
 
@@ -219,7 +219,9 @@ func listUnsettled(t apitype.TreeStatus) string {
 }
 
 // statusPhrases has the statuses that cannot follow "is".
-var statusPhrases = map[string]string{"failed": "has failed", "backoff": "is waiting to restart", "away": "is waiting for its node"}
+var statusPhrases = map[tree.Phase]string{
+	tree.PhaseFailed: "has failed", tree.PhaseBackoff: "is waiting to restart", tree.PhaseAway: "is waiting for its node",
+}
 
 // describeStatus says what state a child is in and why, such as "shop/web has failed: exit code 1".
 func describeStatus(ch apitype.ChildStatus) string {
@@ -229,7 +231,7 @@ func describeStatus(ch apitype.ChildStatus) string {
 	if isUnready(ch) {
 		return Clean(ch.Path + " is not ready: " + ch.NotReady)
 	}
-	text := ch.Path + " " + cmp.Or(statusPhrases[ch.Status], "is "+ch.Status)
+	text := ch.Path + " " + cmp.Or(statusPhrases[ch.Status], "is "+string(ch.Status))
 	if rest, startsWithPath := strings.CutPrefix(ch.Reason, ch.Path+" "); startsWithPath {
 		text += ": it " + rest
 	} else if ch.Reason != "" {

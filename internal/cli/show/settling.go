@@ -62,7 +62,7 @@ func (t *settlingTree) updateStatus(now apitype.TreeStatus) {
 		workers[ch.Path] = ch
 		up = up && isSteady(ch)
 		before := t.workers[ch.Path]
-		renewed = renewed || ch.Status == "running" && ch.Epoch != before.Epoch
+		renewed = renewed || ch.Status == tree.PhaseRunning && ch.Epoch != before.Epoch
 		if h := t.runs[ch.Path]; h != nil && (ch.Epoch != before.Epoch || !isSteady(before)) {
 			h.upSince = time.Now()
 		}
@@ -79,21 +79,23 @@ func (t *settlingTree) updateStatus(now apitype.TreeStatus) {
 // waitsBehindCanary reports whether a child keeps the previous revision until an operator resumes the
 // update. Its state then says nothing about the new revision.
 func waitsBehindCanary(t apitype.TreeStatus, ch apitype.ChildStatus) bool {
-	return isAtCanary(t.Rollout) && ch.Turn == "waits"
+	return isAtCanary(t.Rollout) && ch.Turn == tree.TurnWaits
 }
 
 // isUnready reports whether a child runs but fails its readiness check.
-func isUnready(ch apitype.ChildStatus) bool { return ch.Status == "running" && ch.NotReady != "" }
+func isUnready(ch apitype.ChildStatus) bool {
+	return ch.Status == tree.PhaseRunning && ch.NotReady != ""
+}
 
 // isUnconfirmed reports whether a child counts as running on a node that does not answer. A paused child does not matter,
 // because a change leaves it alone, and its node may be off for maintenance.
 func isUnconfirmed(ch apitype.ChildStatus) bool {
-	return ch.Status == "running" && ch.Unreachable && ch.Paused == nil
+	return ch.Status == tree.PhaseRunning && ch.Unreachable && ch.Paused == nil
 }
 
 // isSteady reports whether a child is ready, or will stay as it is until somebody acts.
 func isSteady(ch apitype.ChildStatus) bool {
-	return !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
+	return !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]tree.Phase{tree.PhaseRunning, tree.PhaseFinished, tree.PhaseStopped, tree.PhaseFailed, tree.PhaseAway, tree.PhasePaused}, ch.Status)
 }
 
 // ShortStatus describes in a few words a worker that a command waits for.
@@ -106,7 +108,7 @@ func ShortStatus(ch apitype.ChildStatus) string {
 	case ch.WaitsForMemory:
 		return "waits for free memory on " + ch.Node
 	}
-	return ch.Status
+	return string(ch.Status)
 }
 
 // recordEvent records where workers run, and why they fail.
@@ -166,19 +168,19 @@ func (t *settlingTree) startedSinceChange(ch apitype.ChildStatus) bool {
 }
 
 // hasChildWithStatus reports whether any child, other than a scheduled job, has this status.
-func (t *settlingTree) hasChildWithStatus(status string) bool {
+func (t *settlingTree) hasChildWithStatus(status tree.Phase) bool {
 	return slices.ContainsFunc(t.tree.Children, func(ch apitype.ChildStatus) bool { return ch.Job == nil && !ch.Named && ch.Status == status })
 }
 
 // hasStartingWorker reports whether a worker is not up yet. A worker that waits to restart after a crash does not count.
 func (t *settlingTree) hasStartingWorker() bool {
-	return slices.ContainsFunc(t.countInstances().down, func(ch apitype.ChildStatus) bool { return !isSteady(ch) && ch.Status != "backoff" })
+	return slices.ContainsFunc(t.countInstances().down, func(ch apitype.ChildStatus) bool { return !isSteady(ch) && ch.Status != tree.PhaseBackoff })
 }
 
 // isStable reports whether all children have been up for long enough, or no running child is in doubt.
 func (t *settlingTree) isStable() bool {
 	for _, ch := range t.workers {
-		if ch.Status == "running" && (t.startedSinceChange(ch) || t.waited || !t.crashed.IsZero()) {
+		if ch.Status == tree.PhaseRunning && (t.startedSinceChange(ch) || t.waited || !t.crashed.IsZero()) {
 			return min(time.Since(t.upSince), time.Since(t.crashed)) >= t.Stable
 		}
 	}
@@ -204,7 +206,7 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 		if timedOut {
 			return false, t.updateError()
 		}
-	case up && t.tree.Status == "degraded" && !isAtCanary(t.tree.Rollout) && (t.hasChildWithStatus("paused") || t.hasChildWithStatus("away")):
+	case up && t.tree.Status == tree.TreeDegraded && !isAtCanary(t.tree.Rollout) && (t.hasChildWithStatus(tree.PhasePaused) || t.hasChildWithStatus(tree.PhaseAway)):
 		return false, fmt.Errorf("tree %s is degraded, because not all of its children can run:%s\n%s", t.tree.Name, Unsettled(t.tree), t.formatResult(""))
 	case up && unrecovered == nil && (t.isStable() || timedOut && time.Since(t.crashed) >= t.Stable):
 		return t.checkMigrations(timedOut)
@@ -238,7 +240,7 @@ func (t *settlingTree) permanentFailure(timedOut bool) error {
 		return nil
 	case isHalted(r) && !r.Canary || isReverted && hasWaitedForStarts:
 		return t.updateError()
-	case (isRolling(r) || isReverted) && t.tree.Status != "failed":
+	case (isRolling(r) || isReverted) && t.tree.Status != tree.TreeFailed:
 		return nil
 	case t.firstFailedPath() != "" || t.gaveUp.path != "":
 		return t.gaveUpError()
@@ -259,6 +261,6 @@ func (t *settlingTree) printSettled() {
 		fmt.Fprintf(t.W, "  to continue:  %s\n  to roll back: %s\n", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))
 		return
 	}
-	status := t.Style.colorize(colorOf(t.tree.Status), t.tree.Status)
+	status := t.Style.colorize(colorOf(t.tree.Status), string(t.tree.Status))
 	fmt.Fprintf(t.W, "tree %s is %s (after %v): %s%s\n", Clean(name), status, took, t.describeInstances(), describePausedChildren(t.tree))
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file makes --wait wait for migrations that the update itself passes while they run.
@@ -11,7 +12,7 @@ import (
 // findRunningMigration returns the path of a migration that the change has started and that still runs, or "".
 func (t *settlingTree) findRunningMigration() string {
 	for _, path := range t.Migrations {
-		if ch := t.workers[path]; ch.Status == "running" && t.startedSinceChange(ch) {
+		if ch := t.workers[path]; ch.Status == tree.PhaseRunning && t.startedSinceChange(ch) {
 			return path
 		}
 	}

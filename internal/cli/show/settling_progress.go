@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/progress"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file prints the progress of a Wait. The steps of an update appear only in the progress line, which a log gets once a
@@ -19,13 +20,13 @@ func (t *settlingTree) printEstimate(now apitype.TreeStatus) {
 		return
 	}
 	isNew := func(ch apitype.ChildStatus) bool {
-		return !ch.Supervisor && ch.Job == nil && (!isSteady(ch) || ch.Status == "running" && t.startedSinceChange(ch))
+		return !ch.Supervisor && ch.Job == nil && (!isSteady(ch) || ch.Status == tree.PhaseRunning && t.startedSinceChange(ch))
 	}
 	what, takes := "deploy", t.Stable
 	switch r := now.Rollout; {
 	case isRolling(r) && r.SecondsLeft > 0:
 		takes += time.Duration(r.SecondsLeft) * time.Second
-		if r.Status == "reverting" {
+		if r.Status == tree.RolloutReverting {
 			what = "rollback"
 		}
 	case r != nil, !slices.ContainsFunc(now.Children, isNew):
@@ -72,7 +73,7 @@ func (t *settlingTree) describeWhatIsMissing() string {
 		}
 	}
 	switch r, unrecovered := t.tree.Rollout, t.findUnrecovered(false); {
-	case isRolling(r) && r.Status == "reverting":
+	case isRolling(r) && r.Status == tree.RolloutReverting:
 		return "the rollback of " + t.tree.Name + describeStep(r)
 	case isRolling(r), mayStillRollBack(r):
 		return "the update of " + t.tree.Name + describeStep(r)
@@ -95,7 +96,7 @@ func (t *settlingTree) describeWhatIsMissing() string {
 // crash or fit on no node. Other changes are left out, so that they do not bury the reason of a failure.
 func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 	if r := now.Rollout; isRolling(r) {
-		isUnusual := r.Status == "reverting" || r.Migration != "" || len(r.SuspectNodes) > 0
+		isUnusual := r.Status == tree.RolloutReverting || r.Migration != "" || len(r.SuspectNodes) > 0
 		if state := fmt.Sprint(r.Status, r.Migration, r.SuspectNodes); isUnusual && t.rollout != state {
 			t.rollout = state
 			withoutReason := *r
@@ -113,7 +114,7 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 			t.hasExplainedMemory = true
 			fmt.Fprintln(t.W, "  "+Clean(ch.Reason)+"; no deadline runs during such a wait")
 		}
-		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere
+		inTrouble := ch.Status == tree.PhaseBackoff && !isHalted(now.Rollout) || ch.Nowhere
 		if inTrouble && !ch.Supervisor && !ch.StandIn && !t.noticed[ch.Path] && len(t.noticed) < maxListedChildren {
 			t.noticed[ch.Path] = true
 			printChildRow(t.W, ch, pathColumnWidth(now), t.Style)

@@ -207,7 +207,7 @@ func TestApplyWaitsUntilAHaltIsFinal(t *testing.T) {
 			endOfTrial := time.Now().Add(3 * time.Second)
 			w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
 				status := statusOf("running", "running", "", 10<<16)
-				status.Rollout = &apitype.Rollout{Status: outcome, Correction: outcome == "halted"}
+				status.Rollout = &apitype.Rollout{Status: tree.RolloutPhase(outcome), Correction: outcome == "halted"}
 				if time.Now().Before(endOfTrial) {
 					status.Rollout = &apitype.Rollout{Status: "halted", Correction: true, Until: &endOfTrial}
 				}

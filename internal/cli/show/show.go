@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/colors"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -80,7 +81,7 @@ func Nodes(w io.Writer, nodes []apitype.NodeStatus, s Style) {
 			role = "worker"
 		case n.Copy != nil:
 			role = "copy"
-		case n.Status != "left":
+		case n.Status != apitype.NodeLeft:
 			role = "member"
 		}
 		t.addRow(textCell(n.Name), statusCell(n.Status), textCell(role), numberCell(n.Children), cellOrDash(n.Address), cellOrDash(n.API), textCell(formatLabels(n.Labels)), textCell(s.describeNode(n)))
@@ -94,7 +95,7 @@ func (s Style) describeNode(n apitype.NodeStatus) string {
 	if n.Upgrade != "" {
 		why = textutil.JoinClauses(n.Upgrade, why)
 	}
-	if n.Untrusted && n.Status != "left" {
+	if n.Untrusted && n.Status != apitype.NodeLeft {
 		why = textutil.JoinClauses(why, "not trusted")
 	}
 	if n.Paused == nil {
@@ -148,7 +149,7 @@ func printTreeTable(w io.Writer, tr apitype.TreeStatus, outputShown bool, s Styl
 	if tr.Revision > 1 {
 		summary += fmt.Sprint("  revision ", tr.Revision)
 	}
-	fmt.Fprintf(w, "%s %s  %s  %s\n", s.colorize(bold, "tree"), Clean(tr.Name), s.colorize(colorOf(tr.Status), tr.Status), summary)
+	fmt.Fprintf(w, "%s %s  %s  %s\n", s.colorize(bold, "tree"), Clean(tr.Name), s.colorize(colorOf(tr.Status), string(tr.Status)), summary)
 	quote := ""
 	if tr.Rollout != nil {
 		r := *tr.Rollout
@@ -197,7 +198,7 @@ func printTreeTable(w io.Writer, tr apitype.TreeStatus, outputShown bool, s Styl
 // describeRestartsUsed says how much of its restart limit a running child has used, or returns "" if
 // none. For a child that is not running, the reason already says this.
 func describeRestartsUsed(ch apitype.ChildStatus) string {
-	if ch.Budget.Used == 0 || ch.Status != "running" {
+	if ch.Budget.Used == 0 || ch.Status != tree.PhaseRunning {
 		return ""
 	}
 	return "restarts: " + formatRestartLimit(ch.Budget)
@@ -214,19 +215,19 @@ func printWaitsFor(w io.Writer, indent string, all []apitype.Awaited) {
 func describeChildState(ch apitype.ChildStatus) string {
 	ch.Says, ch.Reason = reportWithReadiness(ch), colors.RemoveFromReason(ch.Reason)
 	switch {
-	case ch.Extra && ch.Status == "running":
+	case ch.Extra && ch.Status == tree.PhaseRunning:
 		return textutil.JoinClauses(DescribeExtra(ch), describeChildReport(ch.Says))
 	case ch.Extra:
 		return textutil.JoinClauses(DescribeExtra(ch), ch.Reason, describeChildReport(ch.Says))
 	case ch.Job != nil:
 		return describeJob(ch)
-	case ch.Paused != nil && ch.Status == "running" && ch.Turn == "waits":
+	case ch.Paused != nil && ch.Status == tree.PhaseRunning && ch.Turn == tree.TurnWaits:
 		return textutil.JoinClauses(describePause(ch.Paused)+"; will be updated when it is resumed", describeChildReport(ch.Says))
-	case ch.Paused != nil && ch.Status == "running":
+	case ch.Paused != nil && ch.Status == tree.PhaseRunning:
 		return textutil.JoinClauses(describePause(ch.Paused), describeChildReport(ch.Says))
-	case ch.Status == "running":
+	case ch.Status == tree.PhaseRunning:
 		return textutil.JoinClauses(describeUpdateTurn(ch), describePlannedWait(ch), describeChildReport(ch.Says), DescribeWakes(ch), describePortAddresses(ch))
-	case ch.Status == "unknown":
+	case ch.Status == apitype.PhaseUnknown:
 		return textutil.JoinClauses(ch.Reason, describeUpdateTurn(ch), describePlannedWait(ch), describeChildReport(ch.Says))
 	}
 	return textutil.JoinClauses(ch.Reason, describeChildReport(ch.Says))

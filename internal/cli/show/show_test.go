@@ -181,16 +181,16 @@ func (s *steps) look(context.Context) (apitype.TreeStatus, error) {
 }
 
 func statusOf(status, child, reason string, epoch uint64) apitype.TreeStatus {
-	return apitype.TreeStatus{Name: "shop", Status: status, Children: []apitype.ChildStatus{
+	return apitype.TreeStatus{Name: "shop", Status: tree.TreeStatus(status), Children: []apitype.ChildStatus{
 		{Path: "shop/web", Supervisor: true, Status: "running"},
-		{Path: "shop/a", Status: child, Reason: reason, Nowhere: child == "pending" && reason != "", Epoch: epoch, Node: "n1"},
+		{Path: "shop/a", Status: tree.Phase(child), Reason: reason, Nowhere: child == "pending" && reason != "", Epoch: epoch, Node: "n1"},
 	}}
 }
 
 // rolls is a tree that runs while a rollout is somewhere.
 func rolls(status string, done int, why string, trying ...string) apitype.TreeStatus {
 	tr := statusOf("running", "running", "", 1)
-	tr.Rollout = &apitype.Rollout{Status: status, Done: done, Total: 5, Why: why, Trying: trying}
+	tr.Rollout = &apitype.Rollout{Status: tree.RolloutPhase(status), Done: done, Total: 5, Why: why, Trying: trying}
 	return tr
 }
 

@@ -75,7 +75,7 @@ func (s Style) colorize(color, text string) string {
 }
 
 // colorOf returns the color of a status or a decision.
-func colorOf(word string) string {
+func colorOf[W ~string](word W) string {
 	switch word {
 	case "running", "alive", "up", "finished", "finish", "shutdown", "scheduled", "succeeded", "ready":
 		return green
@@ -96,7 +96,7 @@ func colorOf(word string) string {
 type cell struct{ text, color string }
 
 func textCell(text string) cell           { return cell{text: text} }
-func statusCell(text string) cell         { return cell{text, colorOf(text)} }
+func statusCell[W ~string](text W) cell   { return cell{string(text), colorOf(text)} }
 func numberCell[T int | uint64](n T) cell { return cell{text: fmt.Sprint(n)} }
 
 func numberCellOrDash(n int) cell {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file counts the instances of a tree for the verdict of a Wait, whether the deploy has succeeded or not.
@@ -36,13 +37,13 @@ func (t *settlingTree) countInstances() instanceCensus {
 			c.kept[ch.KeptRevision] = append(c.kept[ch.KeptRevision], ch.Path)
 		}
 		switch {
-		case ch.Status == "finished":
+		case ch.Status == tree.PhaseFinished:
 			continue
-		case ch.Status == "stopped" && !ch.SupervisorGaveUp:
+		case ch.Status == tree.PhaseStopped && !ch.SupervisorGaveUp:
 			c.stopped = append(c.stopped, ch.Path)
-		case ch.Status == "paused":
+		case ch.Status == tree.PhasePaused:
 			c.paused = append(c.paused, ch.Path)
-		case ch.Status != "running" || !isSteady(ch):
+		case ch.Status != tree.PhaseRunning || !isSteady(ch):
 			c.down = append(c.down, ch)
 		case ch.Named && t.isRecovering(ch.Path): // a Wait lasts until the other workers have recovered
 			c.crashed = append(c.crashed, ch.Path)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // Volumes prints a table of volumes.
@@ -50,33 +51,33 @@ func VolumeProgress(v apitype.Volume) string {
 		return textutil.JoinClauses(v.Fault, "stays on its drained node: "+v.Stays)
 	case t == nil && v.Mirror != nil:
 		return textutil.JoinClauses(v.Fault, cmp.Or(v.Mirror.Why, describeMirrorWork(v.Mirror)))
-	case t == nil || v.Status == "creating":
+	case t == nil || v.Status == apitype.VolumeCreating:
 		return v.Fault
-	case v.Status == "importing" || v.Status == "restoring":
+	case v.Status == apitype.VolumeImporting || v.Status == apitype.VolumeRestoring:
 		return "to " + t.To
-	case t.Phase == "choosing":
+	case t.Phase == tree.TransferChoosing:
 		return "a node is being chosen"
 	}
 	text := "to " + t.To
 	switch {
 	case t.Job != "":
 		text += ", copied; waits for the run of " + t.Job + " to end"
-	case t.Phase == "stopping" && len(v.MovesWith()) > 0:
+	case t.Phase == tree.TransferStopping && len(v.MovesWith()) > 0:
 		text += ", copied; waits for its children to stop"
-	case t.Phase == "stopping":
+	case t.Phase == tree.TransferStopping:
 		text += ", copied; waits for its child to stop"
-	case v.Mirror != nil && v.Mirror.Standby != "" && t.Phase == "final":
+	case v.Mirror != nil && v.Mirror.Standby != "" && t.Phase == tree.TransferFinal:
 		text += ", swapping roles"
 	case v.Mirror != nil && v.Mirror.Standby != "":
 		text += ", which catches up first"
-	case t.Phase == "final":
+	case t.Phase == tree.TransferFinal:
 		text += ", last pass"
 	case t.Pass == 0:
 		text += ", not begun yet"
 	default:
 		text += fmt.Sprintf(", pass %d", t.Pass)
 	}
-	if t.Total > 0 && t.Phase != "stopping" {
+	if t.Total > 0 && t.Phase != tree.TransferStopping {
 		text += ": " + textutil.Bytes(t.Done) + " of " + textutil.Bytes(t.Total)
 	}
 	if t.Estimate > 0 && v.User != "" {
@@ -109,17 +110,17 @@ func describeStandby(m *apitype.VolumeMirror) string {
 	switch {
 	case m == nil:
 		return ""
-	case m.State == "converting":
+	case m.State == tree.MirrorConverting:
 		return "none (converting)"
 	case m.Standby == "":
 		return "none"
-	case m.State == "protected":
+	case m.State == tree.MirrorProtected:
 		return m.Standby
 	case m.TakesOver:
 		return m.Standby + " (will take over)"
 	case m.InSync:
 		return m.Standby + " (cannot take over)"
-	case m.State == "catching_up" && m.Why == "":
+	case m.State == tree.MirrorCatchingUp && m.Why == "":
 		return fmt.Sprintf("%s (catching up, %d %%)", m.Standby, m.Percent)
 	}
 	return m.Standby + " (not in sync)"
@@ -136,13 +137,13 @@ func describeKeptCopies(m *apitype.VolumeMirror) string {
 // DescribeProtection says whether a volume that has a Mirror would survive the loss of its node.
 func DescribeProtection(m *apitype.VolumeMirror) string {
 	switch {
-	case m.State == "protected":
+	case m.State == tree.MirrorProtected:
 		return "protected by " + m.Standby
 	case m.TakesOver:
 		return m.Why
-	case m.State == "converting":
+	case m.State == tree.MirrorConverting:
 		return "not protected, because it is being converted"
-	case m.State == "catching_up":
+	case m.State == tree.MirrorCatchingUp:
 		return textutil.JoinClauses("not protected until "+m.Standby+" has caught up", m.Why)
 	}
 	return "not protected: " + m.Why

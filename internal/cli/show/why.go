@@ -109,7 +109,7 @@ func printChildState(w io.Writer, ch apitype.ChildStatus, s Style) {
 		fmt.Fprint(w, ", "+wakes)
 	}
 	fmt.Fprintln(w)
-	if ch.Status == "unknown" || ch.Unreachable || s.Person && releasedtext.HasSupervisorGivenUp(ch) {
+	if ch.Status == apitype.PhaseUnknown || ch.Unreachable || s.Person && releasedtext.HasSupervisorGivenUp(ch) {
 		fmt.Fprintln(w, Clean(ch.Reason))
 	}
 	if says := reportWithReadiness(ch); says != nil {

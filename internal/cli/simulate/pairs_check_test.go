@@ -172,7 +172,7 @@ func (s *scene) checkPlannedStop(p *program) {
 func (s *scene) isSpoolMoving() (moving bool) {
 	s.machine.View(func(v fsm.View) {
 		t, _ := v.TransferOf("shop/spool")
-		moving = t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal
+		moving = t.Phase == tree.TransferStopping || t.Phase == tree.TransferFinal
 	})
 	return moving
 }

@@ -28,9 +28,9 @@ func (l *leadership) dueTransferCommands(v fsm.View) (cmds []fsm.Command) {
 			continue
 		case t.Kind == fsm.TransferCreate:
 			takes = createTime
-		case t.Phase == fsm.TransferCopying:
+		case t.Phase == tree.TransferCopying:
 			op, takes = fsm.VolumeCopied, copyTime
-		case t.Phase != fsm.TransferFinal:
+		case t.Phase != tree.TransferFinal:
 			continue
 		}
 		reachable := l.canSendTo(l.w.hostByName(t.To)) && (t.From == "" || l.canSendTo(l.w.hostByName(t.From)))

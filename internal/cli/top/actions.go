@@ -39,7 +39,7 @@ func (m *model) availableActions() (list []view.Action) {
 
 // childActions returns the actions that would have an effect on a child.
 func childActions(r *apitype.ChildRow) (list []view.Action) {
-	c, phase, rollout := &r.Child, tree.Phase(r.Child.Status), r.Rollout
+	c, phase, rollout := &r.Child, r.Child.Status, r.Rollout
 	offer := func(operation string, useful bool) {
 		if useful {
 			operation, group := strings.CutSuffix(operation, " --group")
@@ -56,7 +56,7 @@ func childActions(r *apitype.ChildRow) (list []view.Action) {
 	offer("pause", up && c.Paused == nil)
 	offer("reset", c.Supervisor || c.Budget.Used > 0)
 	offer("stop", !ended)
-	updating, halted := rollout == string(tree.RolloutUpdating), rollout == string(tree.RolloutHalted)
+	updating, halted := rollout == tree.RolloutUpdating, rollout == tree.RolloutHalted
 	offer("rollout-pause", updating)
 	offer("rollout-resume", halted)
 	offer("rollout-revert", updating || halted)
@@ -72,11 +72,11 @@ func nodeActions(n apitype.NodeStatus) (list []view.Action) {
 		operations[2] = "resume-node"
 	}
 	switch n.Status {
-	case "", "left":
+	case "", apitype.NodeLeft:
 		return nil
-	case "draining":
+	case apitype.NodeDraining:
 		operations = operations[1:]
-	case "alive", "paused":
+	case apitype.NodeAlive, apitype.NodePaused:
 		operations = slices.Delete(operations, 1, 2)
 	}
 	for _, operation := range operations {

@@ -119,7 +119,7 @@ func (m *model) stateCell(state string, s view.Severity, healthy bool) span {
 
 func (m *model) childCells(r *apitype.ChildRow) line {
 	c, remark := &r.Child, ""
-	healthy := c.Status == string(tree.PhaseRunning) && c.NotReady == "" && r.Running >= r.Wanted
+	healthy := c.Status == tree.PhaseRunning && c.NotReady == "" && r.Running >= r.Wanted
 	status, since := c.ShownStatus()
 	state := m.stateCell(status, r.Severity, healthy)
 	figures := line{{text: c.Node}, {}, {}, restartsCell(c.Budget), {text: fmt.Sprint(r.Restarts)}}
@@ -130,7 +130,7 @@ func (m *model) childCells(r *apitype.ChildRow) line {
 	case c.Supervisor:
 		figures[0].text = fmt.Sprint(r.Running, "/", r.Wanted)
 		return rowCells(r.Severity, c.Path, state, figures, m.updateState(r))
-	case c.Status != string(tree.PhaseRunning):
+	case c.Status != tree.PhaseRunning:
 		remark = strings.TrimPrefix(c.Reason, c.Path+" ")
 	case c.Paused != nil:
 		remark = "paused by " + c.Paused.By
@@ -138,7 +138,7 @@ func (m *model) childCells(r *apitype.ChildRow) line {
 		remark = "not ready: " + c.NotReady
 	}
 	remark = textutil.JoinClauses(show.DescribeExtra(*c), remark, show.DescribeWakes(*c))
-	if c.Turn == string(tree.TurnTries) {
+	if c.Turn == tree.TurnTries {
 		remark = textutil.JoinClauses(remark, "being updated")
 	}
 	figures = slices.Concat(line{revisionCell(c)}, figures, line{{text: m.formatAge(since)}})
@@ -195,7 +195,7 @@ type nodeRow struct {
 func (m *model) sortedNodeRows() (list []*nodeRow) {
 	s := m.currentScreen()
 	for _, n := range s.nodeList {
-		if matchesFilter(s.filter, n.Name, n.Status, nodeRole(n)) {
+		if matchesFilter(s.filter, n.Name, string(n.Status), nodeRole(n)) {
 			list = append(list, m.newNodeRow(n))
 		}
 	}
@@ -210,7 +210,7 @@ func (m *model) newNodeRow(n apitype.NodeStatus) *nodeRow {
 	}
 	if i := slices.IndexFunc(m.overview.Problems, subject{node: n.Name}.hasProblem); i >= 0 {
 		r.severity = m.overview.Problems[i].Severity
-	} else if n.Status == "lost" || n.Status == "suspect" {
+	} else if n.Status == apitype.NodeLost || n.Status == apitype.NodeSuspect {
 		r.severity = view.Watch
 	}
 	return r
@@ -252,14 +252,14 @@ func (m *model) nodeCells(n *nodeRow) line {
 	if u.DiskWrites > 0 {
 		figures[5].text = fmt.Sprintf("%.0f ms", 1000*u.DiskP99)
 	}
-	return rowCells(n.severity, n.Name, m.stateCell(n.Status, n.severity, n.Status == "alive"), figures, n.Reason)
+	return rowCells(n.severity, n.Name, m.stateCell(string(n.Status), n.severity, n.Status == apitype.NodeAlive), figures, n.Reason)
 }
 
 // findNode returns the node with a name. It prefers a current member to a node of the same name that has
 // left.
 func (s *screen) findNode(name string) (found apitype.NodeStatus) {
 	for _, n := range s.nodeList {
-		if n.Name == name && (found.Name == "" || n.Status != "left") {
+		if n.Name == name && (found.Name == "" || n.Status != apitype.NodeLeft) {
 			found = n
 		}
 	}
@@ -271,7 +271,7 @@ func (m *model) describeNode() string {
 	if n.Name == "" {
 		return ""
 	}
-	facts := []string{n.Name + ": " + n.Status, nodeRole(n), "at " + n.Address, "version " + n.Version}
+	facts := []string{n.Name + ": " + string(n.Status), nodeRole(n), "at " + n.Address, "version " + n.Version}
 	for _, name := range slices.Sorted(maps.Keys(n.Labels)) {
 		facts = append(facts, name+"="+n.Labels[name])
 	}

@@ -78,12 +78,12 @@ func (m *model) updateState(r *apitype.ChildRow) string {
 			return "paused"
 		}
 	}
-	return r.Rollout
+	return string(r.Rollout)
 }
 
 // revisionCell shows the revision of a worker, and marks a worker that an update has yet to replace.
 func revisionCell(c *apitype.ChildStatus) span {
-	switch outdated := c.Turn == string(tree.TurnWaits); {
+	switch outdated := c.Turn == tree.TurnWaits; {
 	case outdated && c.Revision == 0: // the file no longer has it
 		return span{"old", yellow}
 	case outdated:

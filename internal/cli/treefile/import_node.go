@@ -58,7 +58,7 @@ func findNodeForProject(c *cli.Context, cl *client.Client) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("cannot list the nodes: %w", err)
 	}
-	nodes = slices.DeleteFunc(nodes, func(n apitype.NodeStatus) bool { return n.Status == "left" })
+	nodes = slices.DeleteFunc(nodes, func(n apitype.NodeStatus) bool { return n.Status == apitype.NodeLeft })
 	local := findLocalNode(c)
 	var names []string
 	for _, n := range nodes {

@@ -29,6 +29,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/wire/layout"
+	"github.com/selfware/selfware/tree"
 )
 
 // restartTimeout is how long a restarted child, or an upgraded node, may take to run again.
@@ -164,9 +165,9 @@ func (r *outdatedRestarter) waitUntilRestarted(was apitype.ChildStatus) error {
 	for {
 		now, err := r.cl.Why(ctx, was.Path)
 		switch {
-		case err == nil && now.Child.Epoch != was.Epoch && (now.Child.Status == "running" || now.Child.Status == "finished"):
+		case err == nil && now.Child.Epoch != was.Epoch && (now.Child.Status == tree.PhaseRunning || now.Child.Status == tree.PhaseFinished):
 			return nil
-		case err == nil && now.Child.Status == "failed", !wait.Sleep(ctx, await.PollInterval):
+		case err == nil && now.Child.Status == tree.PhaseFailed, !wait.Sleep(ctx, await.PollInterval):
 			return fmt.Errorf("%s did not come back up, so no other child is restarted; run `%s` for details", was.Path, cmdline.Format("why", was.Path))
 		}
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -175,7 +176,7 @@ func confirmAndRestore(c *cli.Context, cl *client.Client, question string, backu
 	case r.MayUseUp && !options.UseUp:
 		show.NoRoomForBackup(c.App.Writer, backup, r)
 		return confirmAndRestore(c, cl, "Use up the backup?", backup, client.RestoreOptions{UseUp: true})
-	case r.Status == "failed":
+	case r.Status == apitype.RestoreFailed:
 		return fmt.Errorf("the restore has failed, and nothing was changed: %s", show.Clean(r.Failure))
 	}
 	show.Restored(c.App.Writer, r)
@@ -187,7 +188,7 @@ func confirmAndRestore(c *cli.Context, cl *client.Client, question string, backu
 // describeConversions returns a line for each restored volume that must become a mirror before it can be used.
 func describeConversions(all []apitype.Volume, restored []string) (lines string) {
 	for _, v := range all {
-		if v.Mirror != nil && v.Mirror.State == "converting" && slices.Contains(restored, v.Name) {
+		if v.Mirror != nil && v.Mirror.State == tree.MirrorConverting && slices.Contains(restored, v.Name) {
 			lines += show.Clean(v.Name) + " is now being copied into a new mirror, and its programs wait for that. `selfware-node volumes` shows the progress.\n"
 		}
 	}
@@ -200,8 +201,8 @@ func followRestore(ctx context.Context, cl *client.Client, r apitype.VolumeResto
 	defer waiting.End()
 	began, answered := time.Now(), time.Now()
 	var commands await.CommandWatch
-	for !slices.Contains([]string{"done", "failed"}, r.Status) {
-		step := cmp.Or(commands.DescribeWait(ctx, cl, r.Volumes...), r.Status)
+	for !slices.Contains([]apitype.RestorePhase{apitype.RestoreDone, apitype.RestoreFailed}, r.Status) {
+		step := cmp.Or(commands.DescribeWait(ctx, cl, r.Volumes...), string(r.Status))
 		waiting.For("the restore (" + show.Clean(step) + ")")
 		if !wait.Sleep(ctx, min(max(time.Since(began)/20, restorePollInterval), await.PollInterval)) {
 			return r, cancelRestore(ctx, cl, r)

@@ -90,7 +90,7 @@ func TestRestoreWarnsOfAHealthyFailover(t *testing.T) {
 		warns        bool
 	}{{"ready", "n1", true}, {"faulty", "n1", false}, {"ready", "", false}} {
 		var out strings.Builder
-		v := apitype.Volume{Name: "shop/data", Node: "n2", Status: test.status, Mirror: &apitype.VolumeMirror{FailedOverFrom: test.from}}
+		v := apitype.Volume{Name: "shop/data", Node: "n2", Status: apitype.VolumeState(test.status), Mirror: &apitype.VolumeMirror{FailedOverFrom: test.from}}
 		preview := apitype.RestorePreview{Volumes: []string{v.Name}, Sources: []string{v.Name}}
 		show.RestorePreview(&out, apitype.Backup{Volume: v.Name}, preview, nil, []apitype.Volume{v}, console.Style())
 		if strings.Contains(out.String(), "has failed over") != test.warns {

@@ -124,7 +124,7 @@ func findNodeOfService(all []apitype.Volume, plan *composedata.Plan, treeName, n
 		isThis := func(m composedata.Mount) bool { return m.Volume != nil && m.Volume.Name == name }
 		isOther := func(m composedata.Mount) bool { return m.Volume != nil && treeName+"/"+m.Volume.Name == v.Name }
 		for _, mounts := range plan.Mounts {
-			if v.Status != "unavailable" && slices.ContainsFunc(mounts, isThis) && slices.ContainsFunc(mounts, isOther) {
+			if v.Status != apitype.VolumeUnavailable && slices.ContainsFunc(mounts, isThis) && slices.ContainsFunc(mounts, isOther) {
 				return v.Node
 			}
 		}

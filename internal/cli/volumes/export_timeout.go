@@ -77,7 +77,7 @@ func checkExportSource(ctx context.Context, cl *client.Client, name string) erro
 		return nil
 	}
 	for _, v := range volumes {
-		if v.Name == name && v.Status == "unavailable" {
+		if v.Name == name && v.Status == apitype.VolumeUnavailable {
 			return fmt.Errorf("its node %s is lost", v.Node)
 		}
 	}

@@ -49,7 +49,7 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 	defer func() { err = errors.Join(err, startAfterRepair(c, cl, stopped)) }()
 	for _, user := range slices.Backward(users) {
 		stopped = slices.Insert(stopped, 0, user.Path) // a request that fails may have been carried out
-		if user.Status == "failed" {
+		if user.Status == tree.PhaseFailed {
 			continue
 		}
 		if _, err := cl.Verb(c.Context, "stop", user.Path, ""); err != nil {
@@ -88,14 +88,14 @@ func findUsersToRestart(ctx context.Context, cl *client.Client, name string) ([]
 		return nil, fmt.Errorf("there is no volume %s; `selfware-node volumes` lists the names", name)
 	case all[i].Mirror == nil:
 		return nil, fmt.Errorf("cannot repair %s: it is not mirrored, so it has no file system of its own", name)
-	case all[i].Status != "ready" && all[i].Status != "faulty":
+	case all[i].Status != apitype.VolumeReady && all[i].Status != apitype.VolumeFaulty:
 		return nil, fmt.Errorf("cannot repair %s while it is %s; see `selfware-node volumes`", name, all[i].Status)
 	case all[i].User == "":
 		return nil, nil
 	}
 	t, err := cl.Tree(ctx, tree.TreeName(name))
 	return slices.DeleteFunc(t.Children, func(ch apitype.ChildStatus) bool {
-		return ch.Supervisor || !usesVolume(ch.Path, all[i]) || slices.Contains([]string{"stopped", "finished", "scheduled", "paused"}, ch.Status)
+		return ch.Supervisor || !usesVolume(ch.Path, all[i]) || slices.Contains([]tree.Phase{tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled, tree.PhasePaused}, ch.Status)
 	}), err
 }
 

@@ -36,7 +36,7 @@ func (l lostData) listVolumes(ctx context.Context, cl *client.Client) ([]apitype
 	all, err := cl.Volumes(ctx)
 	return slices.DeleteFunc(all, func(v apitype.Volume) bool {
 		isUsed := slices.ContainsFunc(l.children, func(path string) bool { return paths.IsWithin(v.User, path) })
-		return !isUsed || v.Node != l.node || v.Status != "unavailable" || v.Mirror != nil && v.Mirror.InSync
+		return !isUsed || v.Node != l.node || v.Status != apitype.VolumeUnavailable || v.Mirror != nil && v.Mirror.InSync
 	}), err
 }
 
@@ -150,7 +150,7 @@ func restoreWaiting(ctx context.Context, cl *client.Client, backups []apitype.Ba
 			if err == nil {
 				r, err = followRestore(ctx, cl, r)
 			}
-			if err == nil && r.Status == "failed" {
+			if err == nil && r.Status == apitype.RestoreFailed {
 				err = errors.New(r.Failure)
 			}
 			results[i] = restoreResult{r, err}

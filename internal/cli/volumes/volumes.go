@@ -137,7 +137,7 @@ func waitWhileUserStops(c *cli.Context, cl *client.Client, name string) {
 	defer cancel()
 	defer progress.Begin(ctx, cmp.Or(strings.Join(all[i].SharedBy(), ", "), all[i].User)+" to stop").End()
 	isStoppingUser := func(ch apitype.ChildStatus) bool {
-		return ch.Status == "stopping" && usesVolume(ch.Path, all[i])
+		return ch.Status == tree.PhaseStopping && usesVolume(ch.Path, all[i])
 	}
 	for {
 		t, err := cl.Tree(ctx, tree.TreeName(name))
@@ -201,7 +201,7 @@ func confirmRemoveVolume(c *cli.Context, cl *client.Client, name string) error {
 		size = ", " + textutil.Bytes(v.Bytes)
 	}
 	format := "This permanently deletes the data in %s (on %s%s, used by %s). Continue?"
-	if v.Status == "unavailable" {
+	if v.Status == apitype.VolumeUnavailable {
 		format = "This removes %s (on %s%s, used by %s). Unless %[2]s is back by then, it keeps its copy until you delete it. Continue?"
 	}
 	return console.Confirm(c, show.Clean(fmt.Sprintf(format, name, v.Node, size, cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "no child"))))
@@ -316,11 +316,13 @@ func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Read
 func WarnOfLostHomes(c *cli.Context, cl *client.Client, names ...string) {
 	all, _ := cl.Volumes(c.Context) // the change itself reports a cluster that does not answer
 	for _, v := range all {
-		if v.Status != "unavailable" || v.Mirror != nil || !slices.Contains(names, v.Name) {
+		if v.Status != apitype.VolumeUnavailable || v.Mirror != nil || !slices.Contains(names, v.Name) {
 			continue
 		}
 		nodes, _ := cl.Nodes(c.Context)
-		if slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Name == v.Node && n.Status != "lost" && n.Status != "left" }) {
+		if slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool {
+			return n.Name == v.Node && n.Status != apitype.NodeLost && n.Status != apitype.NodeLeft
+		}) {
 			continue
 		}
 		warning := "warning: " + v.Name + " is on a lost node"

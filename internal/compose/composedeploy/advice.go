@@ -48,7 +48,7 @@ func formatSharedVolumes(volumes ...tree.Volume) string {
 // AdviseOnStoppedMigrations returns a sentence for each migration that an operator has stopped, since no deploy runs it.
 func (p *Project) AdviseOnStoppedMigrations(children []apitype.ChildStatus) (advice []string) {
 	for _, ch := range children {
-		if ch.Status == "stopped" && p.IsMigration(strings.TrimPrefix(ch.Path, p.Tree.Name+"/")) {
+		if ch.Status == tree.PhaseStopped && p.IsMigration(strings.TrimPrefix(ch.Path, p.Tree.Name+"/")) {
 			advice = append(advice, fmt.Sprintf("the migration %s is stopped, so it runs only after `%s`",
 				ch.Path, cmdline.Format("start", ch.Path)))
 		}

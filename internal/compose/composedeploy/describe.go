@@ -84,7 +84,7 @@ func (p *Project) DescribeFailover(nodes []apitype.NodeStatus, volumes []apitype
 		if n.Voter {
 			voters++
 		}
-		if n.Voter && n.Status != "lost" {
+		if n.Voter && n.Status != apitype.NodeLost {
 			reachable++
 		}
 	}
@@ -136,7 +136,7 @@ func (p *Project) describeWait(c tree.ChildSpec, volumes []apitype.Volume) strin
 		switch node := cmp.Or(v.Node, "its node"); {
 		case v.Mirror == nil && c.Program.Mirror == 0:
 			return fmt.Sprintf("waits for %s, because its volume %s has no mirror", node, own.Name)
-		case v.Mirror == nil || v.Mirror.State != "protected":
+		case v.Mirror == nil || v.Mirror.State != tree.MirrorProtected:
 			return fmt.Sprintf("waits for %s until the mirror of its volume %s is protected", node, own.Name)
 		}
 	}

@@ -166,7 +166,7 @@ func (p *Project) ListFinishedServers(children []apitype.ChildStatus) (paths []s
 		isServer := slices.ContainsFunc(p.Tree.Children, func(c tree.ChildSpec) bool {
 			return len(c.Sites) > 0 && !p.IsMigration(c.ID) && strings.HasPrefix(ch.Path+"/", p.Tree.Name+"/"+c.ID+"/")
 		})
-		if isServer && !ch.Supervisor && ch.Status == "finished" && ch.Turn == "" {
+		if isServer && !ch.Supervisor && ch.Status == tree.PhaseFinished && ch.Turn == "" {
 			paths = append(paths, ch.Path)
 		}
 	}

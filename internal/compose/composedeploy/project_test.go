@@ -54,7 +54,7 @@ func TestOnlyProtectedVolumesFailOver(t *testing.T) {
 	}
 	alive := apitype.NodeStatus{Voter: true, Status: "alive"}
 	for want, third := range map[string]string{"a fails over.": "alive", "b waits for n1 until": "alive", "c waits for n2, because": "alive", "nothing": "lost"} {
-		if got := p.DescribeFailover([]apitype.NodeStatus{alive, alive, {Voter: true, Status: third}}, volumes, []apitype.Leaving{{Path: "shop/a"}}); !strings.Contains(got, want) {
+		if got := p.DescribeFailover([]apitype.NodeStatus{alive, alive, {Voter: true, Status: apitype.NodeState(third)}}, volumes, []apitype.Leaving{{Path: "shop/a"}}); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -53,7 +53,7 @@ func (s Status) IsHomeRunning() bool {
 // applies to a volume that is unavailable for another reason.
 func (s Status) WaitsForTransfer() bool {
 	t := s.Transfer
-	return t != nil && t.Kind != fsm.TransferCreate && (t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal)
+	return t != nil && t.Kind != fsm.TransferCreate && (t.Phase == tree.TransferStopping || t.Phase == tree.TransferFinal)
 }
 
 // MainUser returns the first of Users, or "" if the volume is unused.

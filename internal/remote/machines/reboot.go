@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/remote/ssh"
@@ -122,7 +123,7 @@ func (s clusterState) checkNoMaintenance(except ...*machine) error {
 	others := s.listNodesWithout(except)
 	for _, n := range s.Nodes {
 		if isInMaintenance(n) && slices.Contains(others, n.Name) {
-			command := map[string]string{"draining": "undrain", "paused": "resume-node"}[n.Status]
+			command := map[apitype.NodeState]string{apitype.NodeDraining: "undrain", apitype.NodePaused: "resume-node"}[n.Status]
 			return fmt.Errorf("node %s is %s, so somebody else may be working on it; if not, run `%s`", n.Name, n.Status, cmdline.Format(command, n.Name))
 		}
 	}
@@ -255,7 +256,7 @@ func (r reboot) rebootAndWait(ctx context.Context) error {
 // endMaintenance undrains and resumes the node. It returns nil only if the cluster then sees the node as alive.
 func (r reboot) endMaintenance(ctx context.Context) error {
 	s, err := r.fetchState(ctx, r.m)
-	if err == nil && s.findNode(r.m).Status == "draining" {
+	if err == nil && s.findNode(r.m).Status == apitype.NodeDraining {
 		_, err = r.runNodeCommand(ctx, r.m, "undrain", "--", r.m.node.Name)
 	}
 	// Resuming a node that has not yet reconnected would move its children.
@@ -268,8 +269,8 @@ func (r reboot) endMaintenance(ctx context.Context) error {
 	if err = cmp.Or(err, s.checkLeader()); err != nil {
 		return err
 	}
-	if status := s.findNode(r.m).Status; status != "alive" {
-		return fmt.Errorf("node %s is %s", r.m.node.Name, cmp.Or(status, "not in the cluster"))
+	if status := s.findNode(r.m).Status; status != apitype.NodeAlive {
+		return fmt.Errorf("node %s is %s", r.m.node.Name, cmp.Or(string(status), "not in the cluster"))
 	}
 	return nil
 }

@@ -44,7 +44,7 @@ func (o *Operator) PrintReport(ctx context.Context, added Added, printFindings f
 	o.printForMachines(p.machines, isComplete, "", " can run images and keep mirrors.")
 	for _, n := range p.state.Nodes {
 		if !isUp(n) {
-			o.printLine(n.Name + " is still " + n.Status + ". If it is gone for good, run `" + cmdline.Format("leave", n.Name) + "`, and then `selfware-node doctor`.")
+			o.printLine(n.Name + " is still " + string(n.Status) + ". If it is gone for good, run `" + cmdline.Format("leave", n.Name) + "`, and then `selfware-node doctor`.")
 		}
 	}
 	if p.state.Cluster.Upgrade != nil {

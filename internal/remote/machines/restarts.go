@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file names the children that have restarted during an upgrade, which should restart none.
@@ -47,7 +48,7 @@ func (o *Operator) printRestarts(before, after map[string]apitype.ChildStatus) {
 	for _, path := range slices.Sorted(maps.Keys(after)) {
 		was, is := before[path], after[path]
 		hasNewRun := is.Epoch != was.Epoch || is.Restarts > was.Restarts // a node without a leader restarts a child in its epoch
-		if was.Status == "running" && hasNewRun && is.Status != "stopped" && is.Status != "finished" {
+		if was.Status == tree.PhaseRunning && hasNewRun && is.Status != tree.PhaseStopped && is.Status != tree.PhaseFinished {
 			paths = append(paths, path)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/release"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // nodeAnswer lists what the nodes' commands print with --json.
@@ -27,7 +28,7 @@ type clusterState struct {
 // fetchState asks a machine's node. Without a leader, it returns the last state that the node knows.
 func (o *Operator) fetchState(ctx context.Context, m *machine) (s clusterState, err error) {
 	s.Status, err = decodeAnswer[apitype.Status](o.runNodeCommand(ctx, m, "status", "--json"))
-	s.Nodes = slices.DeleteFunc(s.Nodes, func(n apitype.NodeStatus) bool { return n.Status == "left" })
+	s.Nodes = slices.DeleteFunc(s.Nodes, func(n apitype.NodeStatus) bool { return n.Status == apitype.NodeLeft })
 	if err == nil && s.checkLeader() == nil {
 		s.volumes, err = decodeAnswer[[]apitype.Volume](o.runNodeCommand(ctx, m, "volumes", "--json"))
 	}
@@ -71,9 +72,9 @@ func (s clusterState) withoutLostNodes() clusterState {
 }
 
 func isInMaintenance(n apitype.NodeStatus) bool {
-	return n.Status == "draining" || n.Status == "paused"
+	return n.Status == apitype.NodeDraining || n.Status == apitype.NodePaused
 }
-func isUp(n apitype.NodeStatus) bool { return n.Status == "alive" || isInMaintenance(n) }
+func isUp(n apitype.NodeStatus) bool { return n.Status == apitype.NodeAlive || isInMaintenance(n) }
 
 func (s clusterState) checkLeader() error {
 	switch {
@@ -128,7 +129,7 @@ func (s clusterState) checkRedundancy() error {
 		return err
 	}
 	for _, v := range s.volumes {
-		if v.Mirror == nil || v.Mirror.State == "protected" {
+		if v.Mirror == nil || v.Mirror.State == tree.MirrorProtected {
 			continue
 		}
 		// A mirror does not fail over while one of its nodes is paused, however complete its copies are.
@@ -153,15 +154,15 @@ func (s clusterState) checkChildren(earlier clusterState) error {
 	}
 	for _, t := range s.Trees {
 		for _, c := range t.Children {
-			if wasReady[c.Path] && !isReady(c) && c.Status != "finished" && c.Status != "stopped" {
-				return fmt.Errorf("%s is not ready again (%s)", c.Path, cmp.Or(c.NotReady, c.Status))
+			if wasReady[c.Path] && !isReady(c) && c.Status != tree.PhaseFinished && c.Status != tree.PhaseStopped {
+				return fmt.Errorf("%s is not ready again (%s)", c.Path, cmp.Or(c.NotReady, string(c.Status)))
 			}
 		}
 	}
 	return nil
 }
 
-func isReady(c apitype.ChildStatus) bool { return c.Status == "running" && c.NotReady == "" }
+func isReady(c apitype.ChildStatus) bool { return c.Status == tree.PhaseRunning && c.NotReady == "" }
 
 // stableTime is how long a child must run after a crash. Without it, a crash loop would pass between two crashes.
 const stableTime = 10 * time.Second
@@ -171,7 +172,7 @@ func (s clusterState) listBrokenChildren() (broken []apitype.ChildStatus) {
 	for _, t := range s.Trees {
 		for _, c := range t.Children {
 			switch {
-			case c.Job != nil, c.Supervisor && c.Status != "failed", slices.Contains([]string{"finished", "stopped", "paused"}, c.Status):
+			case c.Job != nil, c.Supervisor && c.Status != tree.PhaseFailed, slices.Contains([]tree.Phase{tree.PhaseFinished, tree.PhaseStopped, tree.PhasePaused}, c.Status):
 			case !isReady(c), c.Budget.Used > 0 && time.Since(c.Since).Abs() < stableTime:
 				broken = append(broken, c)
 			}
@@ -183,10 +184,11 @@ func (s clusterState) listBrokenChildren() (broken []apitype.ChildStatus) {
 func describeBrokenChildren(children []apitype.ChildStatus) string {
 	var names []string
 	for _, c := range children {
+		state := string(c.Status)
 		if isReady(c) {
-			c.Status = "just restarted"
+			state = "just restarted"
 		}
-		names = append(names, c.Path+" ("+cmp.Or(c.NotReady, c.Status)+")")
+		names = append(names, c.Path+" ("+cmp.Or(c.NotReady, state)+")")
 	}
 	return textutil.BlankUnprintable(textutil.AndList(names))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/textutil"
 )
 
@@ -80,7 +81,7 @@ func moveToFront(all []*machine, isFirst func(*machine) bool) []*machine {
 // isRebooting reports whether `machines reboot` has drained, paused or rebooted a machine, and has not finished.
 func (s survey) isRebooting(m *machine) bool {
 	from := m.fact("rebooting-from")
-	return from != "" && (from != m.fact("boot") || s.state.findNode(m).Status != "alive")
+	return from != "" && (from != m.fact("boot") || s.state.findNode(m).Status != apitype.NodeAlive)
 }
 
 func (s survey) skippedError() error {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/tree"
 )
 
 // Upgrade installs o.Source on one machine at a time. The cluster's level is on hold until all machines have succeeded
@@ -135,7 +136,7 @@ func (o *Operator) upgradeMachine(ctx context.Context, m *machine, p payload) er
 func (o *Operator) finishUpgrade(ctx context.Context, m *machine, before clusterState) error {
 	isStillDown := func(c apitype.ChildStatus) bool {
 		wasBroken := slices.ContainsFunc(before.listBrokenChildren(), func(b apitype.ChildStatus) bool { return b.Path == c.Path })
-		return wasBroken && !isReady(c) && c.Status != "starting"
+		return wasBroken && !isReady(c) && c.Status != tree.PhaseStarting
 	}
 	ctx, giveUp := context.WithCancelCause(ctx)
 	defer giveUp(nil)

@@ -110,7 +110,7 @@ func isDownAfterFailure(t apitype.TreeStatus, path string) (isDown bool) {
 		if ch.Supervisor || !strings.HasPrefix(ch.Path+"/", path+"/") {
 			continue
 		}
-		if ch.Status != "backoff" && ch.Status != "failed" {
+		if ch.Status != tree.PhaseBackoff && ch.Status != tree.PhaseFailed {
 			return false
 		}
 		isDown = true

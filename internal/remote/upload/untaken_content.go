@@ -69,7 +69,7 @@ func (d *Deploy) ReviewFirstContent(ctx context.Context, name string, running tr
 // hasExistingVolume reports whether the cluster has the volume v, for any instance.
 func (t *treeFile) hasExistingVolume(v tree.Volume) bool {
 	return slices.ContainsFunc(t.volumes, func(other apitype.Volume) bool {
-		return other.Status != "creating" && paths.IsWithin(other.Name, v.FullName(t.spec.Name, ""))
+		return other.Status != apitype.VolumeCreating && paths.IsWithin(other.Name, v.FullName(t.spec.Name, ""))
 	})
 }
 

@@ -97,18 +97,20 @@ func (s *Server) getVolumeRestore(ctx context.Context, in *volumeRestoreInput) (
 	})
 }
 
-var statusOfRestorePhase = map[fsm.TransferPhase]string{fsm.TransferCopying: "preparing", fsm.TransferStopping: "stopping", fsm.TransferFinal: "installing"}
+var statusOfRestorePhase = map[tree.TransferPhase]apitype.RestorePhase{
+	tree.TransferCopying: apitype.RestorePreparing, tree.TransferStopping: apitype.RestoreStopping, tree.TransferFinal: apitype.RestoreInstalling,
+}
 
 func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
-	out := apitype.VolumeRestore{ID: r.Number, Volumes: r.Volumes, At: r.At.Time(), Status: "done", Failure: p.names.replaceIDs(r.Failure)}
+	out := apitype.VolumeRestore{ID: r.Number, Volumes: r.Volumes, At: r.At.Time(), Status: apitype.RestoreDone, Failure: p.names.replaceIDs(r.Failure)}
 	volume, _ := p.v.Volume(r.Volumes[0])
 	switch t, _ := p.v.TransferOf(r.Volumes[0]); {
 	case !r.Ended:
 		out.Status, out.Node = statusOfRestorePhase[t.Phase], p.names.nameOf(t.To)
 	case len(r.ToStart) > 0:
-		out.Status = "starting"
+		out.Status = apitype.RestoreStarting
 	case r.Failure != "":
-		out.Status, out.MayUseUp = "failed", r.MayUseUp
+		out.Status, out.MayUseUp = apitype.RestoreFailed, r.MayUseUp
 	default:
 		out.Node, out.GoBack, out.IsOfInstance = volume.HomeName, formatWayBack(p.v, r), areOfOneInstance(p.v, r.Volumes)
 		if !out.IsOfInstance {

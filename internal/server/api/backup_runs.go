@@ -39,18 +39,18 @@ func (s *Server) cancelBackup(ctx context.Context, in *cancelBackupInput) (_ *an
 // describeRepositoryCheck returns nil for a set without a repository.
 func describeRepositoryCheck(set fsm.BackupSet, job fsm.BackupJob) *apitype.RepositoryCheck {
 	check := volumestatus.RepositoryOf(job, set.Settings).Check
-	out := &apitype.RepositoryCheck{Status: "passed", At: check.At.Time(), AllData: check.Part == repostate.AllParts, Fault: check.Fault}
+	out := &apitype.RepositoryCheck{Status: apitype.CheckPassed, At: check.At.Time(), AllData: check.Part == repostate.AllParts, Fault: check.Fault}
 	switch {
 	case set.Settings.To == "":
 		return nil
 	case check.IsDamaged:
-		out.Status = "damaged"
+		out.Status = apitype.CheckDamaged
 	case set.Settings.NoCheck && !out.AllData:
-		return &apitype.RepositoryCheck{Status: "off"}
+		return &apitype.RepositoryCheck{Status: apitype.CheckOff}
 	case check.Part == 0:
-		out.Status = "pending"
+		out.Status = apitype.CheckPending
 	case check.Fault != "":
-		out.Status = "unfinished"
+		out.Status = apitype.CheckUnfinished
 	}
 	return out
 }

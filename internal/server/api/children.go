@@ -226,7 +226,7 @@ func (l *childList) buildRow(c core.Inspected) apitype.ChildRow {
 		row.MemoryLimit = sum.limit
 	case st.Path == t.Name():
 		r, _ := t.Rollout()
-		row.Rollout = string(r.Phase)
+		row.Rollout = r.Phase
 	default:
 		row.Pool = isScalable(l.v, t, st.Path)
 	}

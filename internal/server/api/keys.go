@@ -83,7 +83,7 @@ func (s *Server) unlockSecrets(ctx context.Context, in *unlockInput) (*answer[ap
 }
 
 // lockState returns Locked or Unlocked, or "" if the lock is off.
-func (p *stateReader) lockState() string {
+func (p *stateReader) lockState() apitype.LockState {
 	switch {
 	case p.v.LockedOut(p.leader):
 		return apitype.Locked

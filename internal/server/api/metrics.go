@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"path"
 	"slices"
@@ -175,15 +176,17 @@ func writeOverviewMetrics(w *metrics.Writer, o view.Overview) {
 }
 
 func writeNodeStatusMetrics(w *metrics.Writer, p *stateReader) {
-	counts := map[string]float64{"alive": 0, "suspect": 0, "draining": 0, "paused": 0, "lost": 0, "left": 0}
+	counts := map[apitype.NodeState]float64{
+		apitype.NodeAlive: 0, apitype.NodeSuspect: 0, apitype.NodeDraining: 0, apitype.NodePaused: 0, apitype.NodeLost: 0, apitype.NodeLeft: 0,
+	}
 	for _, n := range p.nodeStatuses() {
 		counts[n.Status]++
 		if n.Circuit != "" {
 			w.Flag(metrics.CircuitOpen, n.Circuit == breaker.Open.String(), n.Name)
 		}
 	}
-	for _, status := range sortedKeys(counts) {
-		w.Put(metrics.Nodes, counts[status], status)
+	for _, status := range slices.Sorted(maps.Keys(counts)) {
+		w.Put(metrics.Nodes, counts[status], string(status))
 	}
 }
 

@@ -38,11 +38,11 @@ func (s *Server) mirrorReport(node string, volume fsm.Volume) (steps.Report, boo
 // addMirror adds the mirror of a volume to its description, if it has one.
 func (l volumeLister) addMirror(out *apitype.Volume, volume fsm.Volume) {
 	m := status.Describe(l.v, volume)
-	if m.State == status.NotMirrored {
+	if m.State == tree.NotMirrored {
 		return
 	}
 	home, isReported := l.mirrorReport(volume.Home, volume)
-	out.Mirror = &apitype.VolumeMirror{State: string(m.State), Size: m.Size, Standby: m.Standby, Why: l.names.replaceIDs(m.Why)}
+	out.Mirror = &apitype.VolumeMirror{State: m.State, Size: m.Size, Standby: m.Standby, Why: l.names.replaceIDs(m.Why)}
 	out.Mirror.InSync, out.Mirror.TakesOver = m.IsInSync, m.TakesOver
 	if volume.Mirror.HasImage() {
 		out.Mirror.Copies = l.describeKeptCopies(volume)
@@ -53,25 +53,25 @@ func (l volumeLister) addMirror(out *apitype.Volume, volume fsm.Volume) {
 			out.Mirror.ConversionError = stored.Failure
 		}
 	}
-	if m.State == status.CatchingUp {
+	if m.State == tree.MirrorCatchingUp {
 		out.Mirror.Percent = home.Percent
 		out.Mirror.Why, _ = l.mirrorReport.WhyNoProgress(l.v, volume)
 	}
-	if home.Damage != "" && out.Status == "ready" {
-		out.Status, out.Fault = "faulty", home.Damage
+	if home.Damage != "" && out.Status == apitype.VolumeReady {
+		out.Status, out.Fault = apitype.VolumeFaulty, home.Damage
 	}
-	if home.IsComparing && m.State == status.Protected {
+	if home.IsComparing && m.State == tree.MirrorProtected {
 		out.Mirror.Comparing, out.Mirror.Percent = true, home.Percent
 	}
 	if home.Fault == "" {
 		out.Mirror.Conversion = home.Conversion
-	} else if m.State == status.Converting {
+	} else if m.State == tree.MirrorConverting {
 		out.Mirror.Why = home.Fault
 	}
 	if home.IsMounted {
 		out.Bytes = home.Used
 	}
-	if volume.Mirror.HasImage() && !home.IsMounted && out.Status == "faulty" && (isReported || !l.v.CanMirror(volume.Home)) { // the store sees only an empty folder
+	if volume.Mirror.HasImage() && !home.IsMounted && out.Status == apitype.VolumeFaulty && (isReported || !l.v.CanMirror(volume.Home)) { // the store sees only an empty folder
 		out.Fault = cmp.Or(home.Fault, status.WhyUsersWait(l.v, volume), "it is not mounted yet")
 	}
 }
@@ -132,7 +132,7 @@ func (s *Server) describeImagesOn(v fsm.View, nodeName string) string {
 // listMirrorsOf describes the volumes of a worker that are mirrored, or should be.
 func (l volumeLister) listMirrorsOf(path string) (all []apitype.Volume) {
 	for _, name := range l.v.VolumesByPath()[path] {
-		if volume := l.volumes().Find(name); volume.Exists() && status.Describe(l.v, volume.Volume).State != status.NotMirrored {
+		if volume := l.volumes().Find(name); volume.Exists() && status.Describe(l.v, volume.Volume).State != tree.NotMirrored {
 			all = append(all, l.describeInFull(volume))
 		}
 	}
@@ -193,8 +193,8 @@ func (s *Server) promoteVolume(ctx context.Context, in *promoteInput) (*answer[a
 func writeMirrorMetrics(w *metrics.Writer, v fsm.View) {
 	for _, volume := range v.Volumes() {
 		switch status.Describe(v, volume).State {
-		case status.NotMirrored:
-		case status.Protected:
+		case tree.NotMirrored:
+		case tree.MirrorProtected:
 			w.Put(metrics.VolumeProtected, 1, tree.TreeName(volume.Name), volume.Name)
 		default:
 			w.Put(metrics.VolumeProtected, 0, tree.TreeName(volume.Name), volume.Name)

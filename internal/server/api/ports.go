@@ -69,24 +69,23 @@ func (s *Server) markNotReady(ctx context.Context, ports []apitype.Port) {
 	if len(ports) == 0 {
 		return
 	}
-	const running = string(tree.PhaseRunning)
 	s.awaitUsage(ctx)
 	notReady := make(map[apitype.PortBackend]bool)
 	for _, u := range s.Usage(ctx, false, 0) {
 		for _, c := range u.Children {
 			if c.NoLongerReady() {
-				notReady[apitype.PortBackend{Path: c.Path, Node: u.Node, Status: running}] = true
+				notReady[apitype.PortBackend{Path: c.Path, Node: u.Node, Status: tree.PhaseRunning}] = true
 			}
 		}
 	}
 	for i, port := range ports {
 		for k, b := range port.Backends {
 			if notReady[b] {
-				port.Backends[k].Status = "not ready"
+				port.Backends[k].Status = apitype.PhaseNotReady
 			}
 		}
-		if port.Status == "serving" && !slices.ContainsFunc(port.Backends, func(b apitype.PortBackend) bool { return b.Status == running }) {
-			ports[i].Status = "holding"
+		if port.Status == apitype.PortServing && !slices.ContainsFunc(port.Backends, func(b apitype.PortBackend) bool { return b.Status == tree.PhaseRunning }) {
+			ports[i].Status = apitype.PortHolding
 		}
 	}
 }
@@ -103,25 +102,25 @@ func (p *stateReader) eachAddress(visit func(*core.Tree, *tree.Address)) {
 }
 
 func (p *stateReader) portStatus(t *core.Tree, a *tree.Address, faults map[string][]apitype.Refusal) apitype.Port {
-	port := apitype.Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []apitype.PortBackend{}, Faults: faults[cmp.Or(a.Pool, a.Path)+":"+a.Name]}
+	port := apitype.Port{Path: a.Path, PortAddress: portAddress(a), Status: apitype.PortHolding, Backends: []apitype.PortBackend{}, Faults: faults[cmp.Or(a.Pool, a.Path)+":"+a.Name]}
 	backends, wanted := t.Backends(a.Path)
 	for _, b := range backends {
 		st, _ := t.Child(b.Path)
 		if st.Supervisor { // a single worker that serves until its instances do
 			st.Phase = tree.PhaseRunning
 		}
-		child := apitype.ChildStatus{Status: string(st.Phase), Node: p.names.nameOf(b.Node)}
+		child := apitype.ChildStatus{Status: st.Phase, Node: p.names.nameOf(b.Node)}
 		p.leaderless.correctLocalChild(&child, st)
-		if child.Status == string(tree.PhaseRunning) && p.reports.IsSuspect(p.v.Roster().Node(b.Node)) {
-			child.Status = "unknown"
+		if child.Status == tree.PhaseRunning && p.reports.IsSuspect(p.v.Roster().Node(b.Node)) {
+			child.Status = apitype.PhaseUnknown
 		}
-		if child.Status == string(tree.PhaseRunning) {
-			port.Status = "serving"
+		if child.Status == tree.PhaseRunning {
+			port.Status = apitype.PortServing
 		}
 		port.Backends = append(port.Backends, apitype.PortBackend{Path: b.Path, Node: p.names.nameOf(b.Node), Status: child.Status})
 	}
 	if !wanted {
-		port.Status = "refusing"
+		port.Status = apitype.PortRefusing
 	}
 	if p.leaderless != nil && !p.leaderless.AsOf.IsZero() {
 		port.Age = max(0, time.Since(p.leaderless.AsOf))

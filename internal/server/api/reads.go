@@ -293,10 +293,10 @@ func (s *Server) getHealth(context.Context, *struct{}) (*healthAnswer, error) {
 	leader, _ := s.cluster.Leader()
 	h := &healthAnswer{Status: http.StatusOK}
 	h.Body = apitype.Health{
-		Status: "ok", Node: s.cfg.Self.Name, Leader: s.currentNodeNames().nameOf(leader), Leads: s.cluster.Leads(), Index: s.replicaIndex(),
+		Status: apitype.HealthOK, Node: s.cfg.Self.Name, Leader: s.currentNodeNames().nameOf(leader), Leads: s.cluster.Leads(), Index: s.replicaIndex(),
 	}
 	if leader == "" {
-		h.Status, h.Body.Status = http.StatusServiceUnavailable, "no_leader"
+		h.Status, h.Body.Status = http.StatusServiceUnavailable, apitype.HealthNoLeader
 	}
 	return h, nil
 }
@@ -368,6 +368,6 @@ func (k *leaderlessState) correctLocalChild(st *apitype.ChildStatus, c tree.Stat
 	}
 	st.PID = k.pids[c.Path]
 	if st.PID == 0 {
-		st.Status, st.Reason = string(tree.PhasePending), "it has exited, and only a leader can start it again"
+		st.Status, st.Reason = tree.PhasePending, "it has exited, and only a leader can start it again"
 	}
 }

@@ -21,7 +21,7 @@ func (p *stateReader) rolloutStatus(t *core.Tree) *apitype.Rollout {
 		return nil
 	}
 	st := &apitype.Rollout{
-		Status: string(r.Phase), Done: r.Done, Total: r.Total, By: r.By, Why: p.names.replaceIDs(r.Why),
+		Status: r.Phase, Done: r.Done, Total: r.Total, By: r.By, Why: p.names.replaceIDs(r.Why),
 		Trying: r.Trying[:min(len(r.Trying), maxListedPaths)], Paused: r.Paused, Canary: r.Canary, OnlySecrets: r.OnlySecrets,
 		Migration: r.Migration, Correction: r.Correction, SuspectNodes: p.reports.NodesAwaitedByUpdate(p.v, t),
 		SecondsLeft: int(math.Ceil(t.EstimateRollout().Seconds())),

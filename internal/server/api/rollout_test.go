@@ -32,7 +32,7 @@ func TestRollout(t *testing.T) {
 		t.Fatalf("the rollout is %+v", one.Rollout)
 	}
 	for _, ch := range one.Children {
-		if want := map[string]string{"roll/a": "tries", "roll/b": "waits"}[ch.Path]; ch.Turn != want {
+		if want := map[string]string{"roll/a": "tries", "roll/b": "waits"}[ch.Path]; string(ch.Turn) != want {
 			t.Errorf("%s: turn %q, want %q", ch.Path, ch.Turn, want)
 		}
 	}

@@ -41,7 +41,7 @@ func TestStatus(t *testing.T) {
 	}
 	var nodes []string
 	for _, n := range st.Nodes {
-		nodes = append(nodes, strings.Join([]string{n.ID, n.Name, n.Status}, " "))
+		nodes = append(nodes, strings.Join([]string{n.ID, n.Name, string(n.Status)}, " "))
 	}
 	if want := []string{"NODE1ID n1 alive", "NODE2ID n2 alive", "NODE3ID n3 suspect"}; !slices.Equal(nodes, want) {
 		t.Errorf("nodes %q, want %q", nodes, want)

@@ -157,7 +157,7 @@ func (p *stateReader) jobStatus(path string, maxResults int) *apitype.JobStatus 
 
 func (p *stateReader) convertJobRun(r tree.JobRun) apitype.JobRun {
 	run := apitype.JobRun{
-		Number: r.Number, Status: string(r.Status), Due: r.Due.Time(), By: r.By, Started: r.Started.Time(), Ended: r.Ended.Time(),
+		Number: r.Number, Status: r.Status, Due: r.Due.Time(), By: r.By, Started: r.Started.Time(), Ended: r.Ended.Time(),
 		ExitCode: r.Code, Signal: r.Signal, Reason: p.names.replaceIDs(r.Reason),
 	}
 	for _, a := range r.Attempts {

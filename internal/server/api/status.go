@@ -57,9 +57,9 @@ func (s *Server) gatherFacts() nodeFacts {
 	}
 	m := s.cluster.Machine()
 	sum, _ := m.Sum()
-	f.checksum = apitype.Checksum{Index: sum.Index, Agreed: m.Agreed(), Verdict: "none"}
+	f.checksum = apitype.Checksum{Index: sum.Index, Agreed: m.Agreed(), Verdict: apitype.ChecksumNone}
 	if f.checksum.Agreed > 0 {
-		f.checksum.Verdict = "equal"
+		f.checksum.Verdict = apitype.ChecksumEqual
 	}
 	return f
 }
@@ -162,7 +162,7 @@ func (p *stateReader) nodeStatuses() []apitype.NodeStatus {
 
 func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 	st := apitype.NodeStatus{
-		ID: n.ID, Name: n.Name, Address: n.Address, Status: string(n.State), Voter: p.peers[n.ID].Voter,
+		ID: n.ID, Name: n.Name, Address: n.Address, Status: apitype.NodeState(n.State), Voter: p.peers[n.ID].Voter,
 		Leader: n.ID == p.leader, Children: p.v.Used(n.ID).Children, Labels: n.Labels, Reason: textutil.PastNodeLoss(n.Reason),
 		Version: n.Version, API: n.API, Paused: p.nodePause(n), Upgrade: whyNodeBlocksUpgrade(p.upgrade, n.Name),
 		Replica: p.differed[n.ID], Copy: p.peers[n.ID].copyStatus(), Worker: n.Worker, Untrusted: n.IsUntrusted(),
@@ -180,11 +180,11 @@ func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 	}
 	switch {
 	case n.Draining:
-		st.Status = "draining"
+		st.Status = apitype.NodeDraining
 	case n.Stopping:
-		st.Status, st.Reason = "draining", textutil.JoinClauses(st.Reason, "it is stopping")
+		st.Status, st.Reason = apitype.NodeDraining, textutil.JoinClauses(st.Reason, "it is stopping")
 	case n.Paused != nil:
-		st.Status = "paused"
+		st.Status = apitype.NodePaused
 	}
 	st.Health = n.Health.Level.String()
 	if n.Health.Level == link.HealthDegraded {
@@ -198,7 +198,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 	}
 	switch {
 	case p.reports.IsSuspect(n):
-		st.Status, st.Reason = "suspect", textutil.JoinClauses(p.describeSuspicion(n), st.Reason)
+		st.Status, st.Reason = apitype.NodeSuspect, textutil.JoinClauses(p.describeSuspicion(n), st.Reason)
 	case p.reports.Heard[n.ID] && n.State == fsm.NodeAlive && !st.Leader:
 		st.Reason = textutil.JoinClauses("gossip calls it "+p.suspects[n.ID]+", but it answers the leader", st.Reason)
 	}
@@ -302,7 +302,7 @@ func (p *stateReader) treeStatuses() []apitype.TreeStatus {
 // treeStatus returns the status of a tree. The reasons of its children are complete only when
 // readStateFor returns.
 func (p *stateReader) treeStatus(t *core.Tree, withSupervisors bool) apitype.TreeStatus {
-	st := apitype.TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []apitype.ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
+	st := apitype.TreeStatus{Name: t.Name(), Status: t.Status(), Children: []apitype.ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
 	st.CheckedAnswers = t.CheckedAnswers()
 	st.Revision = t.Version()
 	st.Compose = t.IsCompose()
@@ -357,9 +357,9 @@ func (p *stateReader) imageOf(path string) string {
 
 func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
 	st := apitype.ChildStatus{
-		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
+		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: c.Phase, Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
-		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
+		Ports: p.addressesOf(c.Path), Turn: c.Turn, Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
 		Revision: c.Revision, KeptRevision: c.KeptRevision, NotReady: c.NotReady, Extra: c.Extra, StandIn: c.StandIn, Named: c.Named, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
 		WaitsForMemory: c.WaitsForMemory,
 	}
@@ -533,7 +533,7 @@ func (p *stateReader) currentEpoch(path string) (apitype.Epoch, error) {
 	}
 	e := apitype.Epoch{
 		Path: st.Path, Epoch: uint64(st.Epoch), Generation: cmp.Or(st.Generation, p.v.FencePrefix()),
-		Node: p.names.nameOf(st.Node), Status: string(st.Phase), Exclusive: st.Exclusive,
+		Node: p.names.nameOf(st.Node), Status: st.Phase, Exclusive: st.Exclusive,
 	}
 	e.Fence = fence.Token{Generation: e.Generation, Epoch: e.Epoch}.String()
 	return e, nil

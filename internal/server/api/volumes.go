@@ -82,7 +82,7 @@ func (l volumeLister) describeVolume(volume volumestatus.Status) apitype.Volume 
 	if !volume.Exists() {
 		return apitype.Volume{Name: volume.Name, Node: l.names.nameOf(volume.Transfer.To)}
 	}
-	out := apitype.Volume{Name: volume.Name, Node: volume.HomeName, Status: "ready", EachNode: volume.PerNode, Since: time.UnixMilli(volume.Since).UTC()}
+	out := apitype.Volume{Name: volume.Name, Node: volume.HomeName, Status: apitype.VolumeReady, EachNode: volume.PerNode, Since: time.UnixMilli(volume.Since).UTC()}
 	if f := volume.Failure; f != nil {
 		out.Failure = &apitype.VolumeFailure{Why: l.names.replaceIDs(f.Why), To: l.names.nameOf(f.To), At: l.wallTime(f.At), Count: f.Count}
 	}
@@ -93,13 +93,13 @@ func (l volumeLister) describeVolume(volume volumestatus.Status) apitype.Volume 
 	out.Bytes, out.Path, out.Fault = found.Bytes, found.Path, cmp.Or(l.v.WhyNoStore(volume.Home), found.Fault)
 	switch {
 	case volume.Availability == volumestatus.HomeGone:
-		out.Status, out.Fault = "unavailable", "its node is not in this cluster"
+		out.Status, out.Fault = apitype.VolumeUnavailable, "its node is not in this cluster"
 		return out
 	case volume.Availability == volumestatus.HomeLost:
-		out.Status, out.Fault = "unavailable", "its node is lost"
+		out.Status, out.Fault = apitype.VolumeUnavailable, "its node is lost"
 		return out
 	case out.Fault != "":
-		out.Status = "faulty"
+		out.Status = apitype.VolumeFaulty
 	}
 	if volume.HomeNode.Draining && !volume.PerNode && l.explained < maxExplained {
 		why := decide.WhyVolumeStays(l.v, volume.Name)
@@ -110,8 +110,9 @@ func (l volumeLister) describeVolume(volume volumestatus.Status) apitype.Volume 
 	return out
 }
 
-var statusOfTransfer = map[fsm.TransferKind]string{
-	fsm.TransferCreate: "creating", fsm.TransferImport: "importing", fsm.TransferMove: "moving", fsm.TransferRestore: "restoring",
+var statusOfTransfer = map[fsm.TransferKind]apitype.VolumeState{
+	fsm.TransferCreate: apitype.VolumeCreating, fsm.TransferImport: apitype.VolumeImporting,
+	fsm.TransferMove: apitype.VolumeMoving, fsm.TransferRestore: apitype.VolumeRestoring,
 }
 
 func (l volumeLister) addUserAndTransfer(out *apitype.Volume, volume volumestatus.Status) {
@@ -137,10 +138,10 @@ func (l volumeLister) addUserAndTransfer(out *apitype.Volume, volume volumestatu
 	report := findTransferReport(l.reports, t)
 	out.Status = statusOfTransfer[t.Kind]
 	out.Transfer = &apitype.VolumeTransfer{
-		ID: t.Generation, To: l.names.nameOf(t.To), Phase: string(t.Phase),
+		ID: t.Generation, To: l.names.nameOf(t.To), Phase: t.Phase,
 		Pass: report.Pass, Done: report.Done, Total: report.Total, Estimate: report.Estimate,
 	}
-	if t.Phase == fsm.TransferStopping {
+	if t.Phase == tree.TransferStopping {
 		out.Transfer.Job = l.v.RunningJobOf(volume.Group)
 	}
 	if t.Kind == fsm.TransferCreate {

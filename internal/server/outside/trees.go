@@ -30,7 +30,7 @@ func CheckTrees(ctx context.Context, cluster Cluster, trees []tree.Spec) (warnin
 	nodes, _ := cluster.Nodes(ctx)
 	var alive []string
 	for _, n := range nodes {
-		if n.Status == "alive" {
+		if n.Status == apitype.NodeAlive {
 			alive = append(alive, n.Name)
 		}
 	}

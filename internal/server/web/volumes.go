@@ -104,13 +104,13 @@ func (p *page) describeBackup(volume fsm.Volume) string {
 // addMirror makes the row of a ready volume say whether its mirror protects it.
 func (row *volumeRow) addMirror(m status.Mirror) {
 	switch m.State {
-	case status.Protected:
+	case tree.MirrorProtected:
 		row.State = "protected by " + m.Standby
-	case status.CatchingUp:
+	case tree.MirrorCatchingUp:
 		row.Shape, row.State = shapeStarting, "unprotected: "+m.Standby+" is catching up"
-	case status.Converting:
+	case tree.MirrorConverting:
 		row.Shape, row.State = shapeStarting, "converting"
-	case status.Unprotected:
+	case tree.MirrorUnprotected:
 		row.Shape, row.State = shapeWatch, "unprotected: "+m.Why
 	}
 }

@@ -113,7 +113,7 @@ func (n *node) await(id, want string, restarts int) (child apitype.ChildStatus) 
 		for _, t := range status().Trees {
 			for _, child = range t.Children {
 				if child.Path == "t/"+id {
-					return child.Status == want && child.Restarts >= restarts
+					return string(child.Status) == want && child.Restarts >= restarts
 				}
 			}
 		}

@@ -24,7 +24,7 @@ func TestKeeperGoesBack(t *testing.T) {
 			var got []string
 			for _, ch := range s.Trees[0].Children {
 				if !ch.Supervisor {
-					got = append(got, ch.Status)
+					got = append(got, string(ch.Status))
 				}
 			}
 			if lives := c.Processes(); len(lives) != processes || !slices.Equal(got, statuses) {

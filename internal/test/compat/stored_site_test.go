@@ -70,7 +70,7 @@ func checkSiteExports(s stored) {
 		if _, used := lab.Workers(s.Status())[name]; used {
 			s.command("stop", name)
 			s.Wait("the stop of "+name, func(status apitype.Status) string {
-				return strings.TrimSuffix(lab.Workers(status)[name].Status, "stopped")
+				return strings.TrimSuffix(string(lab.Workers(status)[name].Status), "stopped")
 			})
 		}
 		want := describeArchive(s.T, s.readFile(volume+".tar"))

@@ -49,7 +49,7 @@ func (s stored) waitForRestartsUsed(used int) (worker apitype.ChildStatus) {
 			return fmt.Sprintf("it is %v, want %d of 3 in 24h", window, used)
 		}
 		if worker.Status != "running" {
-			return "the worker is " + worker.Status
+			return "the worker is " + string(worker.Status)
 		}
 		// Until the node has reported, the pid is from the stored data, and may belong to any process of this machine.
 		process, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", worker.PID))

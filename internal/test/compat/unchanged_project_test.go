@@ -50,7 +50,7 @@ func TestUnchangedProjectRestartsNothing(t *testing.T) {
 	waitForOutput(c.Cluster, "shop/web", "", "echo upload >/media/upload && echo kept >/state.json")
 	before := lab.Workers(c.Wait("the failure of shop/mailer", func(s apitype.Status) string {
 		if mailer := lab.Workers(s)["shop/mailer"]; mailer.Restarts == 0 {
-			return "it is " + mailer.Status
+			return "it is " + string(mailer.Status)
 		}
 		return ""
 	}))["shop/web"]

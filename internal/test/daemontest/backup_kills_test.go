@@ -119,7 +119,7 @@ func (tr *trial) run() {
 		case succeeded:
 			tr.succeeded = append(tr.succeeded, backup.At)
 		}
-		outcomes[run.Status]++
+		outcomes[string(run.Status)]++
 		if len(tr.checked) >= (restores+1)*backupsPerRestore {
 			tr.restore(restores%2 == 0)
 			restores++

@@ -184,7 +184,7 @@ func (s *site) phaseOf(m move) string {
 	case v.Transfer == nil:
 		s.T.Fatalf("a move has ended without a fault: %+v", v.Failure)
 	case v.Transfer.Phase != "choosing":
-		return v.Transfer.Phase
+		return string(v.Transfer.Phase)
 	}
 	return copying
 }

@@ -182,7 +182,7 @@ func (b *blog) waitForInstances(path string, want int) {
 		var states []string
 		for instance, child := range lab.Workers(b.status()) {
 			if strings.HasPrefix(instance, path) {
-				states = append(states, child.Status)
+				states = append(states, string(child.Status))
 			}
 		}
 		if strings.Join(states, "") != strings.Repeat("running", want) {

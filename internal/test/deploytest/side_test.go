@@ -71,7 +71,7 @@ func isRolledBack(update apitype.Rollout) bool {
 
 func isSettledExceptSide(tree apitype.TreeStatus) bool {
 	isBusy := func(child apitype.ChildStatus) bool {
-		isUp := slices.Contains([]string{"running", "finished", "stopped"}, child.Status) && child.NotReady == ""
+		isUp := slices.Contains([]string{"running", "finished", "stopped"}, string(child.Status)) && child.NotReady == ""
 		return !isUp && !child.Supervisor && child.Job == nil && child.Path != sidePath
 	}
 	return (tree.Rollout == nil || isRolledBack(*tree.Rollout)) && !slices.ContainsFunc(tree.Children, isBusy)

@@ -198,7 +198,7 @@ func (tm *team) findServiceInWrongState(tree apitype.TreeStatus) error {
 			continue
 		}
 		for _, child := range listInstances(tree, service) {
-			if child.Status != want || child.NotReady != "" {
+			if string(child.Status) != want || child.NotReady != "" {
 				return fmt.Errorf("%s is %s: %s", child.Path, child.Status, cmp.Or(child.NotReady, child.Reason))
 			}
 		}

@@ -215,7 +215,7 @@ func TestLock(t *testing.T) {
 	c.Start(p)
 	c.Wait("one waits", func(s apitype.Status) string {
 		if why := lab.Workers(s)[both[1]].Reason; s.Cluster.Lock != apitype.Locked || !strings.Contains(why, "waits for unlock") {
-			return s.Cluster.Lock + ": " + why
+			return string(s.Cluster.Lock) + ": " + why
 		}
 		return c.MissingChildren(s, both[:1])
 	})

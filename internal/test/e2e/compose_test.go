@@ -302,7 +302,7 @@ func unsettled(s apitype.Status) string {
 	}
 	for _, n := range s.Nodes {
 		if n.Status != "alive" {
-			return n.Name + " is " + n.Status
+			return n.Name + " is " + string(n.Status)
 		}
 	}
 	for path, c := range lab.Workers(s) {

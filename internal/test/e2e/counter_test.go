@@ -166,7 +166,7 @@ func (c *counterCluster) checkCounts() {
 func (c *counterCluster) holdMove(to *lab.Node, phase string) (release func()) {
 	c.T.Helper()
 	waitForPhase := func(phase string) {
-		c.waitForVolume("the phase "+phase, func(v apitype.Volume) bool { return v.Transfer != nil && v.Transfer.Phase == phase })
+		c.waitForVolume("the phase "+phase, func(v apitype.Volume) bool { return v.Transfer != nil && string(v.Transfer.Phase) == phase })
 	}
 	letProgramExit := func() { c.remove(filepath.Join(c.shared, "hold")) }
 	c.leadElsewhere(to)

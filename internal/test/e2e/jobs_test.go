@@ -36,7 +36,7 @@ func TestJobs(t *testing.T) {
 		return append(lab.Workers(s)[path].Job.Runs, apitype.JobRun{})[0]
 	}
 	before := c.Wait("the run has started", func(s apitype.Status) string {
-		return strings.TrimPrefix(last(s, "shop/sh").Status, "running")
+		return strings.TrimPrefix(string(last(s, "shop/sh").Status), "running")
 	})
 	c.Kill(leader)
 	s := c.Wait("it has failed, and the schedule goes on", func(s apitype.Status) string {
@@ -76,7 +76,7 @@ func (c *cluster) runJobs(at *lab.Node) {
 func (c *cluster) oneProcessEach(at *lab.Node, file string) {
 	c.CLI("stop", "shop/tick", "--data", at.Dir)
 	c.Wait("the job is stopped", func(s apitype.Status) string {
-		return strings.TrimPrefix(lab.Workers(s)["shop/tick"].Status, "stopped")
+		return strings.TrimPrefix(string(lab.Workers(s)["shop/tick"].Status), "stopped")
 	})
 	var why apitype.Why
 	if err := lab.Get(at.API()+"/v1/why?path=shop/tick", &why); err != nil {

@@ -55,7 +55,7 @@ func TestJobAndPausedChildOutlastLossOfTheirNode(t *testing.T) {
 	bothRun := func(s apitype.Status) string {
 		for _, ch := range lab.Workers(s) {
 			if ch.Status != "running" {
-				return ch.Path + " is " + ch.Status
+				return ch.Path + " is " + string(ch.Status)
 			}
 		}
 		return ""

@@ -37,7 +37,7 @@ func TestKills(t *testing.T) {
 		c.Wait(fmt.Sprintf("round %d: all children after %s died", round, victim.Name), func(s apitype.Status) string {
 			for _, n := range s.Nodes {
 				if n.Name == victim.Name && n.Status != "lost" {
-					return victim.Name + " is still " + n.Status
+					return victim.Name + " is still " + string(n.Status)
 				}
 			}
 			return c.MissingChildren(s, paths)

@@ -66,7 +66,7 @@ children:
 	c.Wait("the other tree to fail", func(s apitype.Status) string {
 		tree := s.Trees[2]
 		if tree.Status != "failed" {
-			return tree.Status
+			return string(tree.Status)
 		}
 		if a := tree.Children[0]; !strings.Contains(a.Reason, "no other node can start it") {
 			return fmt.Sprintf("%+v", a)

@@ -27,7 +27,7 @@ func TestRedisExample(t *testing.T) {
 	c.Wait("all back with new lives", func(s apitype.Status) string {
 		for i, child := range s.Trees[0].Children {
 			if child.Status != "running" || child.Epoch <= children[i].Epoch {
-				return child.Path + " is " + child.Status
+				return child.Path + " is " + string(child.Status)
 			}
 		}
 		return ""

@@ -35,7 +35,7 @@ func TestPlannedOperationsFailNoRequest(t *testing.T) {
 		c.do("move", "shop/web/1")
 		c.Wait("the move", func(s apitype.Status) string {
 			if now := lab.Workers(s)["shop/web/1"]; now.Node == before.Node || now.Status != "running" {
-				return "it is " + now.Status + " on " + now.Node
+				return "it is " + string(now.Status) + " on " + now.Node
 			}
 			return ""
 		})

@@ -151,7 +151,7 @@ func (s *sim) whyMirrorsUnsettled() (why string) {
 		for _, volume := range v.Volumes() {
 			home := s.devices.find(volume.Home, volume.Name)
 			_, isMoving := v.TransferOf(volume.Name)
-			if isMoving || status.Describe(v, volume).State != status.Protected || !home.IsMounted || !home.IsSynced() || !home.peer.HasAll {
+			if isMoving || status.Describe(v, volume).State != tree.MirrorProtected || !home.IsMounted || !home.IsSynced() || !home.peer.HasAll {
 				why = fmt.Sprintf("P30: %s moves or is not protected: %+v; its home has %+v, and the peer has %+v", volume.Name, volume.Mirror, home.Copy, home.peer.Copy)
 			}
 		}

@@ -96,7 +96,7 @@ func TestVolumeIsImportedMovedAndExported(t *testing.T) {
 		s.mustDo("move", target.id)
 		s.waitUntil(5*time.Second, "the worker stops", func() bool {
 			volume, transfer := s.volume()
-			return transfer.Phase == fsm.TransferStopping || transfer.Phase == fsm.TransferFinal || volume.Home == target.id
+			return transfer.Phase == tree.TransferStopping || transfer.Phase == tree.TransferFinal || volume.Home == target.id
 		})
 		s.awaitVolumeUser(200*time.Millisecond, target) // no step waits for a timer
 
@@ -140,7 +140,7 @@ func TestTransfersThatCannotSucceedAreAborted(t *testing.T) {
 
 		s.mustDo("move", target.id)
 		for began := time.Now(); time.Since(began) < 5*time.Second; time.Sleep(time.Millisecond) {
-			if _, transfer := s.volume(); transfer.Phase == fsm.TransferStopping {
+			if _, transfer := s.volume(); transfer.Phase == tree.TransferStopping {
 				break
 			}
 		}

@@ -86,7 +86,7 @@ func TestKeeperKilled(t *testing.T) {
 func running(path string) func(apitype.Status) string {
 	return func(s apitype.Status) string {
 		if child, _ := find(s, path); child.Status != "running" {
-			return path + " is " + child.Status + ": " + child.Reason
+			return path + " is " + string(child.Status) + ": " + child.Reason
 		}
 		return ""
 	}

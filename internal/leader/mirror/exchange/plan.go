@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/storage/mirror/steps"
+	"github.com/selfware/selfware/tree"
 )
 
 // planFor returns the plan of a node that has reported these images.
@@ -50,7 +51,7 @@ func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Tas
 	if t.IsConverting() {
 		t.Mark = volume.Mark
 	}
-	if move, found := v.TransferOf(volume.Name); found && move.Kind == fsm.TransferMove && move.Phase == fsm.TransferFinal {
+	if move, found := v.TransferOf(volume.Name); found && move.Kind == fsm.TransferMove && move.Phase == tree.TransferFinal {
 		t.Move = move.Generation
 	}
 	return t

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/storage/mirror/status"
 	"github.com/selfware/selfware/internal/storage/mirror/steps"
+	"github.com/selfware/selfware/tree"
 )
 
 var mountedCopy = steps.Report{Disk: steps.UpToDate, IsMounted: true}
@@ -60,7 +61,7 @@ func TestFaultOfANodeEndsTheProtection(t *testing.T) {
 		l := newTestLeader(t)
 		l.propose("n1", record.Add)
 		c.fault(l)
-		if m := l.describe(); m.State != status.Unprotected || !strings.Contains(m.Why, want) || m.TakesOver != c.takesOver {
+		if m := l.describe(); m.State != tree.MirrorUnprotected || !strings.Contains(m.Why, want) || m.TakesOver != c.takesOver {
 			t.Errorf("%s: got %+v", want, m)
 		}
 		l.M.View(func(v fsm.View) {

@@ -6,6 +6,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/fsm/mirror/record"
 	"github.com/selfware/selfware/internal/decide"
+	"github.com/selfware/selfware/tree"
 )
 
 // PredictChanges returns what the nodes of mirrored volumes would propose now, if their disks never failed and every copy
@@ -36,7 +37,7 @@ func PredictChanges(v fsm.View, canPropose func(nodeID string) bool) (cmds []fsm
 			c.Op = record.Drop
 		case m.Sync != record.InSync && hasStandby:
 			c.Op = record.Add
-		case m.IsProtected() && move.Phase == fsm.TransferFinal && !volume.IsReleasedFor(move) && m.Standby == move.To:
+		case m.IsProtected() && move.Phase == tree.TransferFinal && !volume.IsReleasedFor(move) && m.Standby == move.To:
 			c.Op, c.Number = record.Release, move.Generation
 		}
 		if c.Op != "" {
@@ -50,7 +51,7 @@ func PredictChanges(v fsm.View, canPropose func(nodeID string) bool) (cmds []fsm
 func WaitsForMirrors(v fsm.View, t fsm.Transfer) bool {
 	return t.Kind == fsm.TransferMove && slices.ContainsFunc(t.Volumes, func(name string) bool {
 		volume, _ := v.Volume(name)
-		if t.Phase == fsm.TransferFinal {
+		if t.Phase == tree.TransferFinal {
 			return !volume.IsReleasedFor(t)
 		}
 		return volume.Mirror.HasImage() && (!volume.Mirror.IsProtected() || volume.Mirror.Standby != t.To)

@@ -8,29 +8,17 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
-)
-
-// State says whether a volume would survive the loss of its home.
-type State string
-
-// The states. They are values of the API.
-const (
-	NotMirrored State = ""
-	Converting  State = "converting"
-	Protected   State = "protected"
-	// CatchingUp means that both nodes run, and the standby's copy is not current yet.
-	CatchingUp  State = "catching_up"
-	Unprotected State = "unprotected"
+	"github.com/selfware/selfware/tree"
 )
 
 // Mirror describes the mirror of a volume.
 type Mirror struct {
-	State State
+	State tree.MirrorState
 	// Size is the size of the image, or else the size that the tree file asks for.
 	Size int64
 	// Standby is the name of the standby, or "".
 	Standby string
-	// Why says why the state is Unprotected.
+	// Why says why the state is tree.MirrorUnprotected.
 	Why string
 	// IsInSync is set if the standby has every confirmed write. TakesOver is set if it is about to replace the home.
 	IsInSync, TakesOver bool
@@ -47,7 +35,7 @@ func Describe(v fsm.View, volume fsm.Volume) Mirror {
 	if !m.HasImage() {
 		return describePlain(v, volume)
 	}
-	out, standby := Mirror{State: Unprotected, Size: m.Size, Since: m.Since}, v.Roster().Node(m.Standby)
+	out, standby := Mirror{State: tree.MirrorUnprotected, Size: m.Size, Since: m.Since}, v.Roster().Node(m.Standby)
 	if isMember(standby) {
 		out.Standby, out.IsInSync = standby.Name, m.IsProtected()
 	}
@@ -62,7 +50,7 @@ func Describe(v fsm.View, volume fsm.Volume) Mirror {
 	case homeFault != "":
 		out.Why = textutil.JoinClauses(homeFault, obstacle)
 	case m.Phase == record.Emptying:
-		out.State = Converting
+		out.State = tree.MirrorConverting
 	case out.Standby == "":
 		out.Why = "it has no standby yet"
 		if choice := decide.ChooseStandby(v, v.Clock(), volume); choice.Node == "" {
@@ -72,9 +60,9 @@ func Describe(v fsm.View, volume fsm.Volume) Mirror {
 	case obstacle != "":
 		out.Why = obstacle
 	case out.IsInSync:
-		out.State = Protected
+		out.State = tree.MirrorProtected
 	default:
-		out.State = CatchingUp
+		out.State = tree.MirrorCatchingUp
 	}
 	return out
 }
@@ -169,11 +157,11 @@ func describePlain(v fsm.View, volume fsm.Volume) Mirror {
 	case size == 0:
 		return Mirror{}
 	case m != nil && m.Failure != "":
-		return Mirror{State: Unprotected, Size: size, Since: m.Since, Why: "it could not be converted: " + m.Failure}
+		return Mirror{State: tree.MirrorUnprotected, Size: size, Since: m.Since, Why: "it could not be converted: " + m.Failure}
 	case !canMirror:
-		return Mirror{State: Unprotected, Size: size, Why: "its home " + volume.HomeName + " cannot keep mirrors"}
+		return Mirror{State: tree.MirrorUnprotected, Size: size, Why: "its home " + volume.HomeName + " cannot keep mirrors"}
 	}
-	return Mirror{State: Converting, Size: size}
+	return Mirror{State: tree.MirrorConverting, Size: size}
 }
 
 // WhyUsersWait returns what the mirror of a volume keeps its workers waiting for, as words that can follow the volume's
