@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
@@ -213,7 +214,7 @@ func (t *tester) waitForAliveNodes(ctx context.Context, n int) error {
 		alive := 0
 		s, err := lab.Status(ctx, t.lab)
 		for _, node := range s.Nodes {
-			if node.Status == "alive" {
+			if node.Status == apitype.NodeAlive {
 				alive++
 			}
 		}

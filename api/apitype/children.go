@@ -5,6 +5,24 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
+// ChildHealth is the result of a child's liveness check.
+type ChildHealth string
+
+const (
+	ChildHealthy   ChildHealth = "Healthy"
+	ChildDegraded  ChildHealth = "Degraded"
+	ChildUnhealthy ChildHealth = "Unhealthy"
+)
+
+// FailureSeverity says how serious the failure of an unhealthy child is.
+type FailureSeverity string
+
+const (
+	FailureWarning  FailureSeverity = "Warning"
+	FailureCritical FailureSeverity = "Critical"
+	FailureFatal    FailureSeverity = "Fatal"
+)
+
 // Says is the last report of a running child, and the result of its health checks.
 type Says struct {
 	Path string `json:"path" example:"shop/web/api"`
@@ -18,9 +36,9 @@ type Says struct {
 	NotEnforced string `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
 	// Health is the last result of its liveness check, or Unhealthy for a function that was told to stop
 	// and has not returned. Otherwise it is absent.
-	Health   string `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was asked to stop and does not return is also Unhealthy"`
-	Severity string `json:"severity,omitempty" enum:"Warning,Critical,Fatal" doc:"Severity of the failure, if it is Unhealthy"`
-	Reason   string `json:"reason,omitempty" doc:"Why it is not Healthy"`
+	Health   ChildHealth     `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was asked to stop and does not return is also Unhealthy"`
+	Severity FailureSeverity `json:"severity,omitempty" enum:"Warning,Critical,Fatal" doc:"Severity of the failure, if it is Unhealthy"`
+	Reason   string          `json:"reason,omitempty" doc:"Why it is not Healthy"`
 	// Hooks says which hook runs, and why the last reload has failed.
 	Hooks string `json:"hooks,omitempty" doc:"Which hook runs, and why the last reload has failed"`
 	// Waiting says why its start waits for its files, volumes, ports or startup check.

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/jepsen-lite/vswitch"
 )
 
@@ -231,7 +232,7 @@ func (l *procLab) Join(ctx context.Context) (Node, error) {
 			return err.Error()
 		}
 		for _, other := range s.Nodes {
-			if other.Name == n.name && other.Status == "alive" {
+			if other.Name == n.name && other.Status == apitype.NodeAlive {
 				return ""
 			}
 		}

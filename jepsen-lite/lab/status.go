@@ -123,10 +123,10 @@ func Settle(ctx context.Context, l Lab, limit time.Duration) error {
 		}
 		alive, voters := 0, 0
 		for _, n := range s.Nodes {
-			if n.Status == "alive" {
+			if n.Status == apitype.NodeAlive {
 				alive++
 			}
-			if n.Voter && n.Status == "alive" {
+			if n.Voter && n.Status == apitype.NodeAlive {
 				voters++
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/jepsen-lite/lab"
+	"github.com/selfware/selfware/tree"
 )
 
 // stopAllNodes shuts down the nodes in a random order. Each stop begins a gap after the previous one, even if that has not
@@ -80,7 +81,7 @@ func readNodesOfChildren(ctx context.Context, l lab.Lab) map[string]string {
 	status, _ := lab.Status(ctx, l)
 	for _, t := range status.Trees {
 		for _, c := range t.Children {
-			if !c.Supervisor && c.Job == nil && c.Status == "running" {
+			if !c.Supervisor && c.Job == nil && c.Status == tree.PhaseRunning {
 				nodes[c.Path] = c.Node
 			}
 		}

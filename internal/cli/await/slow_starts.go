@@ -81,7 +81,7 @@ func describeFailingCheck(report *apitype.Says) string {
 	switch {
 	case report == nil:
 		return ""
-	case report.Waiting == "" && report.NotReady != "" && report.Health == "Unhealthy" && report.Severity != "Warning":
+	case report.Waiting == "" && report.NotReady != "" && report.Health == apitype.ChildUnhealthy && report.Severity != apitype.FailureWarning:
 		return "it is not ready: " + report.NotReady
 	case report.Waiting == "" && report.NotReady != "":
 		return "its readiness check fails: " + report.NotReady

@@ -150,7 +150,8 @@ func (m movingChildren) checkProgress(trees []apitype.TreeStatus) (f moveProgres
 			switch {
 			case ch.Status == tree.PhaseFailed, await.FitsNowhere(t, ch):
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s is not running on any node: %s", ch.Path, ch.Reason)))
-			case ch.WaitsFor != "" && ch.Node == was.Node, !await.IsReady(ch) && slices.Contains([]tree.Phase{tree.PhaseStopping, tree.PhasePending, tree.PhaseBackoff, tree.PhaseStarting, tree.PhaseRunning}, ch.Status):
+			case ch.WaitsFor != "" && ch.Node == was.Node,
+				!await.IsReady(ch) && slices.Contains([]tree.Phase{tree.PhaseStopping, tree.PhasePending, tree.PhaseBackoff, tree.PhaseStarting, tree.PhaseRunning}, ch.Status):
 				f.moving = append(f.moving, await.DescribeUnready(ch))
 			case runs && m.to != "" && ch.Node != m.to, runs && m.to == "" && ch.Node == was.Node:
 				f.misplaced = append(f.misplaced, show.Clean(fmt.Sprintf("%s runs on %s, not where it should: `%s` shows the reason", ch.Path, ch.Node, cmdline.Format("why", ch.Path))))

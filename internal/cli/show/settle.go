@@ -199,7 +199,8 @@ func Unsettled(t apitype.TreeStatus) string {
 
 func unsettledWorkers(t apitype.TreeStatus) []apitype.ChildStatus {
 	return slices.DeleteFunc(slices.Clone(t.Children), func(ch apitype.ChildStatus) bool {
-		return ch.Supervisor || !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]tree.Phase{tree.PhaseRunning, tree.PhaseFinished, tree.PhaseScheduled}, ch.Status)
+		return ch.Supervisor || !isUnready(ch) && !isUnconfirmed(ch) &&
+			slices.Contains([]tree.Phase{tree.PhaseRunning, tree.PhaseFinished, tree.PhaseScheduled}, ch.Status)
 	})
 }
 

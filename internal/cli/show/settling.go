@@ -93,9 +93,12 @@ func isUnconfirmed(ch apitype.ChildStatus) bool {
 	return ch.Status == tree.PhaseRunning && ch.Unreachable && ch.Paused == nil
 }
 
+// restingPhases are the phases in which a child is not about to start or stop.
+var restingPhases = []tree.Phase{tree.PhaseRunning, tree.PhaseFinished, tree.PhaseStopped, tree.PhaseFailed, tree.PhaseAway, tree.PhasePaused}
+
 // isSteady reports whether a child is ready, or will stay as it is until somebody acts.
 func isSteady(ch apitype.ChildStatus) bool {
-	return !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains([]tree.Phase{tree.PhaseRunning, tree.PhaseFinished, tree.PhaseStopped, tree.PhaseFailed, tree.PhaseAway, tree.PhasePaused}, ch.Status)
+	return !isUnready(ch) && !isUnconfirmed(ch) && slices.Contains(restingPhases, ch.Status)
 }
 
 // ShortStatus describes in a few words a worker that a command waits for.

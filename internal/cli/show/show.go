@@ -277,7 +277,7 @@ func describeChildReport(s *apitype.Says) string {
 		return ""
 	}
 	text := ""
-	if s.Health != "" && s.Health != "Healthy" {
+	if s.Health != "" && s.Health != apitype.ChildHealthy {
 		health := *s
 		if s.Reason != "" && strings.HasSuffix(s.NotReady, s.Reason) {
 			health.Reason = "" // it follows below
@@ -299,9 +299,9 @@ func describeChildReport(s *apitype.Says) string {
 
 // describeHealth returns the result of a child's liveness check.
 func describeHealth(s *apitype.Says) string {
-	text := s.Health
+	text := string(s.Health)
 	if s.Severity != "" {
-		text += " (" + s.Severity + ")"
+		text += " (" + string(s.Severity) + ")"
 	}
 	if s.Reason != "" {
 		text += ": " + s.Reason

@@ -95,7 +95,8 @@ func findUsersToRestart(ctx context.Context, cl *client.Client, name string) ([]
 	}
 	t, err := cl.Tree(ctx, tree.TreeName(name))
 	return slices.DeleteFunc(t.Children, func(ch apitype.ChildStatus) bool {
-		return ch.Supervisor || !usesVolume(ch.Path, all[i]) || slices.Contains([]tree.Phase{tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled, tree.PhasePaused}, ch.Status)
+		return ch.Supervisor || !usesVolume(ch.Path, all[i]) ||
+			slices.Contains([]tree.Phase{tree.PhaseStopped, tree.PhaseFinished, tree.PhaseScheduled, tree.PhasePaused}, ch.Status)
 	}), err
 }
 

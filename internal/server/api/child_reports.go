@@ -51,7 +51,8 @@ func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]
 func saysOf(p runner.Process, node string) apitype.Says {
 	return apitype.Says{
 		Path: p.Name, Node: node, PID: p.PID, Status: p.Status, NotReady: p.NotReady, NotEnforced: p.NotEnforced,
-		Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks, Waiting: cmp.Or(p.Waiting, p.StartupFailure),
+		Health: apitype.ChildHealth(p.Health), Severity: apitype.FailureSeverity(p.Severity),
+		Reason: p.Reason, Hooks: p.Hooks, Waiting: cmp.Or(p.Waiting, p.StartupFailure),
 	}
 }
 

@@ -18,7 +18,6 @@ import (
 	"github.com/selfware/selfware/internal/leader/notify"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/wire/nodereport"
-	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -182,7 +181,7 @@ func writeNodeStatusMetrics(w *metrics.Writer, p *stateReader) {
 	for _, n := range p.nodeStatuses() {
 		counts[n.Status]++
 		if n.Circuit != "" {
-			w.Flag(metrics.CircuitOpen, n.Circuit == breaker.Open.String(), n.Name)
+			w.Flag(metrics.CircuitOpen, n.Circuit == apitype.CircuitOpen, n.Name)
 		}
 	}
 	for _, status := range slices.Sorted(maps.Keys(counts)) {

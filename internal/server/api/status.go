@@ -186,7 +186,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 	case n.Paused != nil:
 		st.Status = apitype.NodePaused
 	}
-	st.Health = n.Health.Level.String()
+	st.Health = apitype.NodeHealth(n.Health.Level.String())
 	if n.Health.Level == link.HealthDegraded {
 		st.Reason = textutil.JoinClauses(st.Reason, "degraded: "+n.Health.Reason)
 	}
@@ -221,7 +221,7 @@ func (p *stateReader) describeSuspicion(n *fsm.Node) string {
 // placement.
 func (p *stateReader) addCircuitState(n *fsm.Node, st *apitype.NodeStatus) {
 	c := p.v.Circuit(n.ID, p.v.Clock())
-	st.Circuit = c.State.String()
+	st.Circuit = apitype.CircuitState(c.State.String())
 	switch c.State {
 	case breaker.Open:
 		st.Reason = textutil.JoinClauses(st.Reason, "circuit open, no child is placed there: "+p.names.replaceIDs(c.Why))

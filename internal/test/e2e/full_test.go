@@ -53,8 +53,8 @@ func TestFullDiskUnderANode(t *testing.T) {
 		t.Helper()
 		c.Wait("n3 is "+health, func(s apitype.Status) string {
 			for _, n := range s.Nodes {
-				if n.Name == p.Name && n.Health != health {
-					return "it is " + n.Health
+				if n.Name == p.Name && string(n.Health) != health {
+					return "it is " + string(n.Health)
 				}
 			}
 			return lab.MissingVoters(s, 3)

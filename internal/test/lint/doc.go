@@ -16,6 +16,8 @@
 //     earlier levels did, and other files lead there through one form of if.
 //   - optional interfaces: an interface of ours in a type assertion has a name
 //     and a compile-time check.
+//   - states: a field with a type such as tree.Phase is set and compared with constants,
+//     not with string literals.
 //   - signatures: the functions of the packages for users name no internal type.
 //   - manual: each Go name that the pages about the Go library show is exported by a public package.
 //

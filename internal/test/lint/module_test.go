@@ -32,6 +32,7 @@ func TestModule(t *testing.T) {
 		{"OldRules", checkOldRules},
 		{"Headers", checkHeaders},
 		{"OptionalInterfaces", checkOptionalInterfaces},
+		{"StateLiterals", checkStateLiterals},
 	}
 	for _, c := range checks {
 		t.Run(c.name, func(t *testing.T) {
