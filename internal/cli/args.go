@@ -1,22 +1,29 @@
 package cli
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/exit"
 )
 
-// reorderArgs reorders a command line so that the flag package accepts all of it. That package stops at
-// the first positional argument and would treat all later flags as arguments. With reorderArgs, a
+// commandLine is a command line that the parser has accepted.
+type commandLine struct {
+	args  []string           // in the order that the flag package needs
+	chain []*command.Command // the command and its parents, outermost first, without the root
+}
+
+// parseCommandLine reorders a command line so that the flag package accepts all of it. That package stops at
+// the first positional argument and would treat all later flags as arguments. After the reordering, a
 // command's flags may stand anywhere after the command, and global flags anywhere at all; "--" ends the
 // flags. Unknown, duplicate, missing, empty and excess words are refused here, with a suggestion if possible.
-func reorderArgs(app *cli.App, args []string) ([]string, error) {
-	app.Setup()
-	a := argParser{app: app, seenFlags: make(map[string]bool)}
+func parseCommandLine(root *command.Command, args []string) (commandLine, error) {
+	a := argParser{root: root, seenFlags: make(map[string]bool)}
 	for a.rest = args[1:]; len(a.rest) > 0; {
 		word := a.rest[0]
 		a.rest = a.rest[1:]
@@ -30,68 +37,63 @@ func reorderArgs(app *cli.App, args []string) ([]string, error) {
 			err = a.parseFlag(word)
 		}
 		if err != nil {
-			return nil, err
+			return commandLine{}, err
 		}
 	}
 	if err := a.passGlobalFlagsToCommand(); err != nil {
-		return nil, err
+		return commandLine{}, err
 	}
 	if err := a.checkArgCount(); err != nil {
-		return nil, err
+		return commandLine{}, err
 	}
 	if err := a.checkArgsNotEmpty(); err != nil {
-		return nil, err
+		return commandLine{}, err
 	}
 	out := slices.Concat([]string{args[0]}, a.globalFlags, a.path, a.commandFlags)
 	if a.currentCommand() == nil {
-		return out, nil
+		return commandLine{args: out}, nil
 	}
-	return slices.Concat(out, []string{"--"}, a.positional), nil
+	return commandLine{args: slices.Concat(out, []string{"--"}, a.positional), chain: a.chain}, nil
 }
 
 // argParser sorts the words of a command line into commands, flags and positional arguments.
 type argParser struct {
-	app        *cli.App
+	root       *command.Command
 	rest       []string
 	flagsEnded bool // "--" was read
 	help       bool
 	listed     bool // a redundant list or ls was read, so no subcommand can follow
 
-	chain        []*cli.Command // the command and its parents, outermost first
-	path         []string       // the names of the commands in chain
-	globalFlags  []string       // global flags
-	commandFlags []string       // flags of the command
-	positional   []string       // positional arguments
+	chain        []*command.Command // the command and its parents, outermost first
+	path         []string           // the names of the commands in chain
+	globalFlags  []string           // global flags
+	commandFlags []string           // flags of the command
+	positional   []string           // positional arguments
 	seenFlags    map[string]bool
 }
 
-func (a *argParser) currentCommand() *cli.Command {
+func (a *argParser) currentCommand() *command.Command {
 	if len(a.chain) == 0 {
 		return nil
 	}
 	return a.chain[len(a.chain)-1]
 }
 
-// nextCommands returns the commands that the next word can name. If there are none, the next word is a
+// parentOfNextCommand returns the command whose subcommands the next word can name. If it has none, the next word is a
 // positional argument.
-func (a *argParser) nextCommands() []*cli.Command {
-	if c := a.currentCommand(); c != nil {
-		return c.Subcommands
-	}
-	return a.app.Commands
-}
+func (a *argParser) parentOfNextCommand() *command.Command { return cmp.Or(a.currentCommand(), a.root) }
 
 func (a *argParser) fullCommandName() string {
-	return strings.Join(append([]string{a.app.Name}, a.path...), " ")
+	return strings.Join(append([]string{a.root.Name}, a.path...), " ")
 }
 
 func (a *argParser) parseCommandOrArg(word string) error {
-	if !a.listed && len(a.positional) == 0 && isRedundantListWord(a.path, word) {
+	if !a.listed && len(a.positional) == 0 && isRedundantListWord(a.currentCommand(), word) {
 		a.listed = true
 		return nil
 	}
-	commands := a.nextCommands()
-	if len(commands) == 0 || a.listed {
+	parent := a.parentOfNextCommand()
+	if len(parent.Subcommands) == 0 || a.listed {
 		a.positional = append(a.positional, word)
 		a.flagsEnded = a.flagsEnded || a.hasReachedProgram()
 		return nil
@@ -100,20 +102,19 @@ func (a *argParser) parseCommandOrArg(word string) error {
 		a.setHelp()
 		return nil
 	}
-	var names []string
-	for _, c := range commands {
-		if c.HasName(word) {
-			a.chain, a.path = append(a.chain, c), append(a.path, c.Name)
-			if c.SkipFlagParsing { // this build lacks the command, and refuses it whatever follows
-				a.rest = nil
-			}
-			return nil
+	c := parent.Subcommand(word)
+	if c == nil {
+		var names []string
+		for _, sub := range parent.VisibleSubcommands() {
+			names = append(append(names, sub.Name), sub.Aliases...)
 		}
-		if !c.Hidden {
-			names = append(names, c.Names()...)
-		}
+		return a.unknownWordError("command", word, names)
 	}
-	return a.unknownWordError("command", word, names)
+	a.chain, a.path = append(a.chain, c), append(a.path, c.Name)
+	if c.IsUnavailable { // it is refused whatever follows
+		a.rest = nil
+	}
+	return nil
 }
 
 // hasReachedProgram reports whether the arguments include the first word after "--" in the command's ArgsUsage.
@@ -184,16 +185,23 @@ func (a *argParser) parseFlag(word string) error {
 
 // findFlag looks for a flag among those of the command, and then among the global flags.
 func (a *argParser) findFlag(name string) (f cli.Flag, global bool) {
-	has := func(f cli.Flag) bool { return slices.Contains(f.Names(), name) }
 	if c := a.currentCommand(); c != nil {
-		if i := slices.IndexFunc(c.Flags, has); i >= 0 {
-			return c.Flags[i], false
+		if own := findFlagIn(c.Flags, name); own != nil {
+			return own, false
 		}
 	}
-	if i := slices.IndexFunc(a.app.Flags, has); i >= 0 {
-		return a.app.Flags[i], true
+	f = findFlagIn(a.root.Flags, name)
+	return f, f != nil
+}
+
+// findFlagIn returns the flag with a name or an alias, or nil.
+func findFlagIn(flags []cli.Flag, name string) cli.Flag {
+	for _, f := range flags {
+		if slices.Contains(f.Names(), name) {
+			return f
+		}
 	}
-	return nil, false
+	return nil
 }
 
 // passGlobalFlagsToCommand handles the global flags that stand before a command which has its own flag of that
@@ -219,7 +227,7 @@ func (a *argParser) passGlobalFlagsToCommand() error {
 }
 
 func (a *argParser) visibleFlagNames() []string {
-	flags := a.app.VisibleFlags()
+	flags := a.root.VisibleFlags()
 	if c := a.currentCommand(); c != nil {
 		flags = append(flags, c.VisibleFlags()...)
 	}
@@ -263,20 +271,20 @@ func (a *argParser) checkArgCount() error {
 		}
 	}
 	switch n := len(a.positional); {
-	case n < least && !a.seenFlags["file"] && !a.seenFlags["outdated"]: // these flags take the place of the arguments
+	case n < least && !a.seenFlags[c.FlagInsteadOfArgs]:
 		return exit.Usagef("%s is missing: %s", strings.TrimSuffix(missing, "..."), a.usageLine(c))
 	case n > most:
-		return exit.Usagef("unexpected argument %q: %s\n%s", a.positional[most], a.usageLine(c), argumentHints[strings.Join(a.path, " ")])
+		return exit.Usagef("unexpected argument %q: %s\n%s", a.positional[most], a.usageLine(c), c.ArgsHint)
 	}
 	return nil
 }
 
-func (a *argParser) usageLine(c *cli.Command) string {
+func (a *argParser) usageLine(c *command.Command) string {
 	return strings.TrimSpace(a.fullCommandName() + " " + c.ArgsUsage)
 }
 
-func subcommandNames(c *cli.Command) (names []string) {
-	for _, sub := range c.VisibleCommands() {
+func subcommandNames(c *command.Command) (names []string) {
+	for _, sub := range c.VisibleSubcommands() {
 		names = append(names, sub.Name)
 	}
 	return names

@@ -8,6 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/exit"
 )
 
@@ -109,7 +110,7 @@ func TestArrange(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
 			args := append([]string{"selfware-node"}, strings.Fields(tt.line)...)
-			got, err := reorderArgs(newApp(nil, sourceVersion), args)
+			got, err := reorderArgs(newRoot(nil), args)
 			if tt.err != "" {
 				checkUsage(t, err, tt.err)
 				return
@@ -123,17 +124,16 @@ func TestArrange(t *testing.T) {
 
 // TestGlobalFlagsMeanTheSameEverywhere puts each global flag at each position in the name of each command.
 func TestGlobalFlagsMeanTheSameEverywhere(t *testing.T) {
-	app := newApp(nil, sourceVersion)
-	app.Setup()
-	visitCommands(nil, app.Commands, func(path []string, c *cli.Command) {
-		for _, f := range app.Flags {
-			checkFlagPositions(t, app, path, c, f)
+	root := newRoot(nil)
+	visitCommands(nil, root.Subcommands, func(path []string, c *command.Command) {
+		for _, f := range root.Flags {
+			checkFlagPositions(t, root, path, c, f)
 		}
 	})
 }
 
 // visitCommands calls visit for each command that has an action. path is parent, followed by the command's full name.
-func visitCommands(parent []string, commands []*cli.Command, visit func(path []string, c *cli.Command)) {
+func visitCommands(parent []string, commands []*command.Command, visit func(path []string, c *command.Command)) {
 	for _, c := range commands {
 		path := append(slices.Clone(parent), c.Name)
 		visitCommands(path, c.Subcommands, visit)
@@ -144,7 +144,7 @@ func visitCommands(parent []string, commands []*cli.Command, visit func(path []s
 }
 
 // checkFlagPositions checks that cli gets the same command line wherever a global flag stands.
-func checkFlagPositions(t *testing.T, app *cli.App, path []string, c *cli.Command, f cli.Flag) {
+func checkFlagPositions(t *testing.T, root *command.Command, path []string, c *command.Command, f cli.Flag) {
 	t.Helper()
 	flag := "--" + f.Names()[0]
 	if f.(cli.DocGenerationFlag).TakesValue() {
@@ -154,7 +154,7 @@ func checkFlagPositions(t *testing.T, app *cli.App, path []string, c *cli.Comman
 	var first []string
 	for at := range len(path) + 1 {
 		line := slices.Concat([]string{programName}, path[:at], []string{flag}, path[at:], required)
-		got, err := reorderArgs(app, line)
+		got, err := reorderArgs(root, line)
 		if at == 0 {
 			first = got
 		}
@@ -162,6 +162,12 @@ func checkFlagPositions(t *testing.T, app *cli.App, path []string, c *cli.Comman
 			t.Errorf("%q becomes %q (error: %v), but with the flag in front it becomes %q", line, got, err, first)
 		}
 	}
+}
+
+// reorderArgs returns the words of a command line in the order in which package cli gets them.
+func reorderArgs(root *command.Command, args []string) ([]string, error) {
+	line, err := parseCommandLine(root, args)
+	return line.args, err
 }
 
 func checkUsage(t *testing.T, err error, part string) {
@@ -175,8 +181,8 @@ func checkUsage(t *testing.T, err error, part string) {
 // TestCommandsAreDescribed: whatever is added later has words, and flags that
 // cannot be mistaken for those of the program.
 func TestCommandsAreDescribed(t *testing.T) {
-	app := newApp(nil, sourceVersion)
-	for _, c := range app.Commands {
+	root := newRoot(nil)
+	for _, c := range root.Subcommands {
 		if c.Usage == "" && !c.Hidden {
 			t.Errorf("%s has no usage", c.Name)
 		}

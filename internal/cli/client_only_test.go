@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/cli/daemon"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -37,10 +36,8 @@ func TestClientOnly(t *testing.T) {
 	if !strings.Contains(modules, "urfave/cli") || regexp.MustCompile(`raft|bbolt|huma`).MatchString(modules) {
 		t.Errorf("the client must link the command line, and no library of the server:\n%s", modules)
 	}
-	for _, command := range daemon.Commands(nil) {
-		if !command.Hidden {
-			expect(exit.Failed, "nodes need Linux", command.Name+" 127.0.0.1 --bind 127.0.0.2 --data d")
-		}
+	for _, name := range []string{"init", "join", "run", "dev", "replay", "recover"} {
+		expect(exit.Failed, "nodes need Linux", name+" 127.0.0.1 --bind 127.0.0.2 --data d")
 	}
 	for _, line := range []string{"token", "upgrade", "restart --outdated", "volumes create-store", "doctor --before-join 127.0.0.1", "status --data " + l.data} {
 		expect(exit.Failed, "nodes need Linux", line)

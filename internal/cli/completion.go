@@ -13,12 +13,11 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/exit"
-	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/internal/remote/logins"
 	"github.com/selfware/selfware/internal/remote/ssh"
-	"github.com/selfware/selfware/tree"
 )
 
 // completionTimeout limits how long a shell waits for the names of nodes and paths.
@@ -82,10 +81,12 @@ complete -c selfware-node -f -a '(__selfware_node)'
 `,
 }
 
-func completionCommand() *cli.Command {
-	return &cli.Command{
+func completionCommand() *command.Command {
+	return &command.Command{
 		Name: "completion", Usage: "print a tab completion script for bash, zsh or fish",
 		ArgsUsage: "bash|zsh|fish",
+		Group:     command.Other,
+		Examples:  []command.Example{{Args: "completion bash > /etc/bash_completion.d/selfware-node", Purpose: "Install tab completion for bash"}},
 		Action: func(c *cli.Context) error {
 			script, ok := completionScripts[c.Args().First()]
 			if !ok {
@@ -99,15 +100,15 @@ func completionCommand() *cli.Command {
 
 // completeCommand is the hidden command that the completion scripts call with all words up to the
 // cursor. The last word may be unfinished.
-func completeCommand() *cli.Command {
-	return &cli.Command{
-		Name: "complete", Hidden: true, ArgsUsage: "[WORD...]",
+func completeCommand(root *command.Command) *command.Command {
+	return &command.Command{
+		Name: "complete", Hidden: true, ArgsUsage: "[WORD...]", AllowsEmptyArgs: true,
 		Action: func(c *cli.Context) error {
 			words := c.Args().Slice()
 			if len(words) == 0 {
 				words = []string{""}
 			}
-			k := completer{app: c.App, ctx: c.Context}
+			k := completer{root: root, ctx: c.Context}
 			for _, line := range k.findCandidates(words[:len(words)-1], words[len(words)-1]) {
 				fmt.Fprintln(c.App.Writer, line)
 			}
@@ -118,14 +119,14 @@ func completeCommand() *cli.Command {
 
 // completer finds the completions for one command line.
 type completer struct {
-	app     *cli.App
+	root    *command.Command
 	ctx     context.Context
-	cmd     *cli.Command
+	cmd     *command.Command
 	data    string // the values of --data, --api and --cluster so far
 	api     string
 	cluster string
 	args    []string // the positional arguments so far
-	// hasFileFlag is set after --file, with which the command tree takes only a whole tree.
+	// hasFileFlag is set after --file, with which TREE means only a whole tree.
 	hasFileFlag bool
 	word        string // the unfinished word
 }
@@ -155,7 +156,7 @@ func (k *completer) findCandidates(before []string, current string) []string {
 // parseWords finds the command that the words name. If the last word is a flag that still needs its
 // value, parseWords returns that flag.
 func (k *completer) parseWords(words []string) (open cli.Flag) {
-	a := argParser{app: k.app}
+	a := argParser{root: k.root}
 	for _, w := range words {
 		switch {
 		case open != nil:
@@ -173,12 +174,9 @@ func (k *completer) parseWords(words []string) (open cli.Flag) {
 				k.recordTargetFlag(f, value)
 				open = nil
 			}
-		case len(a.nextCommands()) > 0:
-			for _, c := range a.nextCommands() {
-				if c.HasName(w) {
-					a.chain = append(a.chain, c)
-					break
-				}
+		case len(a.parentOfNextCommand().Subcommands) > 0:
+			if c := a.parentOfNextCommand().Subcommand(w); c != nil {
+				a.chain = append(a.chain, c)
 			}
 		default:
 			k.args = append(k.args, w)
@@ -201,9 +199,9 @@ func (k *completer) recordTargetFlag(f cli.Flag, value string) {
 }
 
 func (k *completer) longFlagNames() []string {
-	a := argParser{app: k.app}
+	a := argParser{root: k.root}
 	if k.cmd != nil {
-		a.chain = []*cli.Command{k.cmd}
+		a.chain = []*command.Command{k.cmd}
 	}
 	names := slices.DeleteFunc(a.visibleFlagNames(), func(n string) bool { return !strings.HasPrefix(n, "--") })
 	slices.Sort(names)
@@ -212,40 +210,28 @@ func (k *completer) longFlagNames() []string {
 
 // flagValues returns the possible values of a flag.
 func (k *completer) flagValues(f cli.Flag) []string {
+	for _, declared := range cmp.Or(k.cmd, k.root).Completions {
+		if declared.Flag == f.Names()[0] {
+			return append(slices.Sorted(slices.Values(declared.Words)), k.valuesOfKind(declared.Placeholder)...)
+		}
+	}
 	usage := ""
 	if doc, ok := f.(cli.DocGenerationFlag); ok {
 		usage = doc.GetUsage()
 	}
 	_, placeholder, _ := strings.Cut(usage, "`")
 	placeholder, _, _ = strings.Cut(placeholder, "`")
-	switch f.Names()[0] {
+	switch f.Names()[0] { // flags that several commands have
 	case "cluster":
 		return logins.Labels()
 	case "profile":
 		if _, isOfCompose := f.(*cli.StringSliceFlag); !isOfCompose {
 			return []string{"cloud", "fast", "lan", "patient", "wan"}
 		}
-	case "delays":
-		return []string{"typical", "worst"}
-	case "stream":
-		return []string{"both", "stderr", "stdout"}
 	case "log-level":
 		return []string{"debug", "error", "info", "warn"}
-	case "format":
-		if k.cmd != nil && k.cmd.Name == "set" { // notify set
-			return []string{"alertmanager", "json", "slack", "text"}
-		}
-		return slices.Sorted(slices.Values(importer.Formats()))
 	case "log-format":
 		return []string{"json", "text"}
-	case "role":
-		return []string{"admin", "operate", "view"}
-	case "to":
-		if k.cmd.Name == string(tree.RolloutRevert) {
-			return k.revisionNumbers()
-		}
-	case "word-file", "binary":
-		return []string{":files"}
 	case "from":
 		if placeholder == "PATH" { // of this machine
 			return []string{":files"}
@@ -260,17 +246,8 @@ func (k *completer) flagValues(f cli.Flag) []string {
 // commandsOrArgs returns the subcommands that can come next, or else the values that fit the next
 // argument in the command's ArgsUsage.
 func (k *completer) commandsOrArgs() []string {
-	commands := k.app.Commands
-	if k.cmd != nil {
-		commands = k.cmd.Subcommands
-	}
-	if len(commands) > 0 {
-		var names []string
-		for _, c := range commands {
-			if !c.Hidden {
-				names = append(names, c.Name)
-			}
-		}
+	if parent := cmp.Or(k.cmd, k.root); len(parent.Subcommands) > 0 {
+		names := subcommandNames(parent)
 		slices.Sort(names)
 		return names
 	}
@@ -279,7 +256,7 @@ func (k *completer) commandsOrArgs() []string {
 		return nil
 	}
 	kind := strings.Trim(kinds[min(len(k.args), len(kinds)-1)], "[].")
-	if k.cmd.Name == "tree" && !k.hasFileFlag {
+	if kind == "TREE" && k.cmd.TakesShortNames && !k.hasFileFlag {
 		kind = "PATH"
 	}
 	if kind == "NAME" && kinds[0] == "PATH" { // the name of an instance
@@ -376,14 +353,11 @@ func (k *completer) nodeNames() (names []string) {
 	return names
 }
 
-// commandsWithShortNames lists the commands that accept a short name, such as web for shop/web.
-var commandsWithShortNames = []string{"events", "explain", "logs", "status", "tree", "why"}
-
 // addShortNames adds the unambiguous short names that begin with the unfinished word. It returns paths
 // unchanged if a full path begins with the word, or if the command does not accept short names.
 func (k *completer) addShortNames(paths []string) []string {
 	begins := func(p string) bool { return strings.HasPrefix(p, k.word) }
-	if !slices.Contains(commandsWithShortNames, k.cmd.Name) || slices.ContainsFunc(paths, begins) {
+	if !k.cmd.TakesShortNames || slices.ContainsFunc(paths, begins) {
 		return paths
 	}
 	uses := make(map[string]int)

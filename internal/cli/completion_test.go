@@ -82,9 +82,8 @@ func TestCompletion(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.before+" "+tt.current, func(t *testing.T) {
-			app := newApp(nil, sourceVersion)
-			app.Setup()
-			k := completer{app: app, ctx: t.Context()}
+			root := newRoot(nil)
+			k := completer{root: root, ctx: t.Context()}
 			got := k.findCandidates(strings.Fields(tt.before), tt.current)
 			if !slices.Equal(got, strings.Fields(tt.want)) {
 				t.Errorf("got %q, want %q", got, tt.want)
@@ -113,10 +112,9 @@ _selfware_node; echo "${COMPREPLY[@]}"`
 
 // TestHiddenCommandsStayHidden: the scripts' own command is no candidate.
 func TestHiddenCommandsStayHidden(t *testing.T) {
-	app := newApp(nil, sourceVersion)
-	app.Setup()
-	k := completer{app: app, ctx: t.Context()}
-	for _, c := range app.Commands {
+	root := newRoot(nil)
+	k := completer{root: root, ctx: t.Context()}
+	for _, c := range root.Subcommands {
 		if listed := slices.Contains(k.findCandidates(nil, ""), c.Name); listed == c.Hidden {
 			t.Errorf("%s: listed %v, hidden %v", c.Name, listed, c.Hidden)
 		}

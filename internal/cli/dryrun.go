@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/apply"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -19,7 +20,7 @@ import (
 )
 
 // addDryRuns gives --dry-run to the commands that are an operation of view.Action.
-func addDryRuns(commands []*cli.Command, prefix string) {
+func addDryRuns(commands []*command.Command, prefix string) {
 	for _, cmd := range commands {
 		operation, realAction := prefix+cmd.Name, cmd.Action
 		addDryRuns(cmd.Subcommands, operation+"-")

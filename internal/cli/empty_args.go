@@ -20,8 +20,7 @@ var (
 
 // checkFlagNotEmpty refuses an empty value of a flag, unless that has a meaning of its own.
 func (a *argParser) checkFlagNotEmpty(name, value string, isGlobal bool) error {
-	restoresDefault := !isGlobal && slices.Equal(a.path, []string{"urls", "set"})
-	if restoresDefault || slices.Contains(textFlags, name) {
+	if !isGlobal && a.currentCommand().AllowsEmptyFlags || slices.Contains(textFlags, name) {
 		return nil
 	}
 	check := emptyname.CheckName
@@ -38,7 +37,7 @@ func (a *argParser) checkFlagNotEmpty(name, value string, isGlobal bool) error {
 // arguments must have been checked.
 func (a *argParser) checkArgsNotEmpty() error {
 	c := a.currentCommand()
-	if c == nil || c.Name == "complete" { // the word to complete may be empty
+	if c == nil || c.AllowsEmptyArgs {
 		return nil
 	}
 	kinds := strings.Fields(c.ArgsUsage)

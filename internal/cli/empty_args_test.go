@@ -6,23 +6,24 @@ import (
 	"testing"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/cli/command"
 )
 
 // TestEveryCommandRefusesEmptyNames empties each argument and each flag of each command, one at a time.
 func TestEveryCommandRefusesEmptyNames(t *testing.T) {
-	app := newApp(nil, sourceVersion)
-	app.Setup()
-	visitCommands([]string{programName}, app.Commands, func(path []string, c *cli.Command) {
-		if c.Name != "complete" && !c.SkipFlagParsing {
-			t.Run(strings.Join(path, " "), func(t *testing.T) { checkEmptyNamesRefused(t, app, path, c) })
+	root := newRoot(nil)
+	visitCommands([]string{programName}, root.Subcommands, func(path []string, c *command.Command) {
+		if c.Name != "complete" && !c.IsUnavailable {
+			t.Run(strings.Join(path, " "), func(t *testing.T) { checkEmptyNamesRefused(t, root, path, c) })
 		}
 	})
 }
 
-func checkEmptyNamesRefused(t *testing.T, app *cli.App, command []string, c *cli.Command) {
+func checkEmptyNamesRefused(t *testing.T, root *command.Command, path []string, c *command.Command) {
 	check := func(args []string, want string) {
 		t.Helper()
-		_, err := reorderArgs(app, slices.Concat(command, args))
+		_, err := reorderArgs(root, slices.Concat(path, args))
 		checkUsage(t, err, want)
 	}
 	own, _, _ := strings.Cut(strings.NewReplacer("[", "", "]", "").Replace(c.ArgsUsage), " -- ")
@@ -38,9 +39,9 @@ func checkEmptyNamesRefused(t *testing.T, app *cli.App, command []string, c *cli
 		for i := range names {
 			check(slices.Replace(slices.Clone(valid), i, i+1, empty), strings.TrimSuffix(valid[i], "...")+" is empty")
 		}
-		for _, f := range slices.Concat(app.Flags, c.Flags) {
+		for _, f := range slices.Concat(root.Flags, c.Flags) {
 			flag := "--" + f.Names()[0]
-			mayBeEmpty := slices.Contains([]string{"--message", "--why", "--grep"}, flag) || command[1] == "urls" && c.Name == "set" && slices.Contains(c.Flags, f)
+			mayBeEmpty := slices.Contains([]string{"--message", "--why", "--grep"}, flag) || path[1] == "urls" && c.Name == "set" && slices.Contains(c.Flags, f)
 			if f.(cli.DocGenerationFlag).TakesValue() && !mayBeEmpty {
 				check(append([]string{flag, empty}, valid...), flag+" is empty")
 				check(append([]string{flag + "=" + empty}, valid...), flag+" is empty")
@@ -55,7 +56,7 @@ func TestEmptyPartOfAPathIsRefused(t *testing.T) {
 		"secret set shop/=file", "exec shop/ -- true", "policy explain file shop/", "volumes restore shop/data --into staging/", "leave n1 --lose shop/",
 		"replay --path shop/",
 	} {
-		_, err := reorderArgs(newApp(nil, sourceVersion), append([]string{programName}, strings.Fields(line)...))
+		_, err := reorderArgs(newRoot(nil), append([]string{programName}, strings.Fields(line)...))
 		checkUsage(t, err, "has an empty part")
 	}
 }
@@ -66,7 +67,7 @@ func TestWhatIsNoNameMayBeEmpty(t *testing.T) {
 		{"urls", "set", "--nodes", ""}, {"apply", "/trees/", "--message", ""}, {"pause", "shop", "--why="}, {"logs", "shop", "--grep", " "},
 		{"secret", "set", "shop/db=/run//db"}, {"join", "[::1]:7400", "--bind", "::"}, {"upgrade", "--binary", "/tmp/new"},
 	} {
-		if _, err := reorderArgs(newApp(nil, sourceVersion), append([]string{programName}, line...)); err != nil {
+		if _, err := reorderArgs(newRoot(nil), append([]string{programName}, line...)); err != nil {
 			t.Errorf("%q: %v", line, err)
 		}
 	}

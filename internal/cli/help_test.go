@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/cli/command"
 )
 
 // forEachCommand visits all visible commands, including those that have subcommands.
-func forEachCommand(parent string, commands []*cli.Command, visit func(path string, c *cli.Command)) {
+func forEachCommand(parent string, commands []*command.Command, visit func(path string, c *command.Command)) {
 	for _, c := range commands {
 		if c.Hidden {
 			continue
@@ -24,16 +26,18 @@ func forEachCommand(parent string, commands []*cli.Command, visit func(path stri
 // runWithoutActions parses a command line as the program does, and returns the output and the path of
 // the command that would have run.
 func runWithoutActions(words []string) (out, ran string, err error) {
-	app := newApp(nil, sourceVersion)
-	var text strings.Builder
-	app.Writer = &text
-	forEachCommand("", app.Commands, func(path string, c *cli.Command) {
+	root := newRoot(nil)
+	forEachCommand("", root.Subcommands, func(path string, c *command.Command) {
 		c.Before, c.Action = nil, func(*cli.Context) error { ran = path; return nil }
 	})
-	args, err := reorderArgs(app, words)
-	if err == nil {
-		err = app.Run(args)
+	line, err := parseCommandLine(root, words)
+	if err != nil {
+		return "", "", err
 	}
+	var text strings.Builder
+	app := newApp(root, line, sourceVersion)
+	app.Writer = &text
+	err = app.Run(line.args)
 	return text.String(), ran, err
 }
 
@@ -47,17 +51,10 @@ func helpOf(t *testing.T, path string) string {
 }
 
 func TestEveryCommandIsInOneGroup(t *testing.T) {
-	var grouped, visible []string
-	for _, group := range commandGroups {
-		grouped = append(grouped, group.commands...)
-	}
-	for _, c := range newApp(nil, sourceVersion).VisibleCommands() {
-		visible = append(visible, c.Name)
-	}
-	slices.Sort(grouped)
-	slices.Sort(visible)
-	if !slices.Equal(grouped, visible) {
-		t.Errorf("commandGroups has\n%v\nbut the commands are\n%v", grouped, visible)
+	for _, c := range newRoot(nil).Subcommands {
+		if slices.Contains(command.Groups, c.Group) == c.Hidden {
+			t.Errorf("%s has the group %q: each visible command needs one, and no hidden command may have one", c.Name, c.Group)
+		}
 	}
 }
 
@@ -77,7 +74,7 @@ func TestHelpIsShortAndNamesEveryCommand(t *testing.T) {
 	if len(lines) > 50 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 100 }) {
 		t.Errorf("the help does not fit in 50 lines of 100 columns:\n%s", text)
 	}
-	for _, c := range newApp(nil, sourceVersion).VisibleCommands() {
+	for _, c := range newRoot(nil).VisibleSubcommands() {
 		isDescribed := strings.Contains(text, "\n   "+c.Name+"  ")
 		isListed := regexp.MustCompile(`[ ,] ` + c.Name + `[,\n]`).MatchString(text)
 		if !isDescribed && (!isListed || slices.Contains([]string{"dev", "init", "join", "nodes"}, c.Name)) {
@@ -93,36 +90,29 @@ func TestHelpNamesTheFlagForLogins(t *testing.T) {
 }
 
 func TestEveryCommandHasAnExample(t *testing.T) {
-	leaves := make(map[string]bool)
-	forEachCommand("", newApp(nil, sourceVersion).Commands, func(path string, c *cli.Command) {
-		leaves[path] = c.Action != nil
+	forEachCommand("", newRoot(nil).Subcommands, func(path string, c *command.Command) {
 		_, examples, _ := strings.Cut(helpOf(t, path), "\nExamples:\n   # ")
 		if !strings.Contains(examples, "\n   "+programName+" "+path) {
-			t.Errorf("the help of %s has no example: add one to commandExamples", path)
+			t.Errorf("the help of %s has no example: add one to its declaration", path)
 		}
 	})
-	for path := range commandExamples {
-		if !leaves[path] {
-			t.Errorf("commandExamples has %q, which is not a command", path)
-		}
-	}
 }
 
 func TestExamplesParse(t *testing.T) {
-	check := func(path string, e example) {
-		_, ran, err := runWithoutActions(splitCommands(e.commandLine())[0])
-		if err != nil || ran != path || e.purpose == "" {
-			t.Errorf("%s (%q) runs %q, want %q: %v", e.commandLine(), e.purpose, ran, path, err)
+	check := func(path string, e command.Example) {
+		_, ran, err := runWithoutActions(splitCommands(exampleLine(e))[0])
+		if err != nil || ran != path || e.Purpose == "" {
+			t.Errorf("%s (%q) runs %q, want %q: %v", exampleLine(e), e.Purpose, ran, path, err)
 		}
 	}
-	for _, e := range firstSteps {
-		check(strings.Fields(e.args)[0], e)
+	for _, e := range newRoot(nil).Examples {
+		check(strings.Fields(e.Args)[0], e)
 	}
-	for path, examples := range commandExamples {
-		for _, e := range examples {
+	forEachCommand("", newRoot(nil).Subcommands, func(path string, c *command.Command) {
+		for _, e := range c.Examples {
 			check(path, e)
 		}
-	}
+	})
 }
 
 // TestHints: each command line in the table is refused with its advice. TestAdviceCanBeTyped checks the
@@ -130,20 +120,32 @@ func TestExamplesParse(t *testing.T) {
 func TestHints(t *testing.T) {
 	for _, h := range hints {
 		for typed := range strings.SplitSeq(h.typed, ", ") {
-			_, err := reorderArgs(newApp(nil, sourceVersion), strings.Fields(programName+" "+typed+" shop"))
+			_, err := reorderArgs(newRoot(nil), strings.Fields(programName+" "+typed+" shop"))
 			checkUsage(t, err, "\n"+h.advice)
 		}
 	}
-	for command, advice := range argumentHints {
-		_, err := reorderArgs(newApp(nil, sourceVersion), []string{programName, command, "shop"})
-		checkUsage(t, err, "\n"+advice)
-	}
+	_, err := reorderArgs(newRoot(nil), []string{programName, "run", "shop"})
+	checkUsage(t, err, "\nThis command runs a node.")
+}
+
+func TestDeclarationsNameTheirOwnFlags(t *testing.T) {
+	forEachCommand("", newRoot(nil).Subcommands, func(path string, c *command.Command) {
+		names := strings.Fields(c.FlagInsteadOfArgs)
+		for _, completion := range c.Completions {
+			names = append(names, completion.Flag)
+		}
+		for _, name := range names {
+			if f := findFlagIn(c.Flags, name); f == nil || f.Names()[0] != name {
+				t.Errorf("%s has no flag whose first name is %s", path, name)
+			}
+		}
+	})
 }
 
 // TestFlagNamesAreConsistent: --timeout limits how long a command waits, --wait is a switch, and --since
 // takes a time. Other spellings must be hidden.
 func TestFlagNamesAreConsistent(t *testing.T) {
-	forEachCommand("", newApp(nil, sourceVersion).Commands, func(path string, c *cli.Command) {
+	forEachCommand("", newRoot(nil).Subcommands, func(path string, c *command.Command) {
 		visible := make(map[string]cli.Flag)
 		for _, f := range c.VisibleFlags() {
 			for _, name := range f.Names() {
@@ -169,22 +171,21 @@ func TestFlagNamesAreConsistent(t *testing.T) {
 
 // TestHiddenFlagsStayHidden: old spellings are accepted, but help, completion and suggestions omit them.
 func TestHiddenFlagsStayHidden(t *testing.T) {
-	app := newApp(nil, sourceVersion)
-	app.Setup()
-	forEachCommand("", app.Commands, func(path string, c *cli.Command) {
+	root := newRoot(nil)
+	forEachCommand("", root.Subcommands, func(path string, c *command.Command) {
 		for _, f := range c.Flags {
 			if slices.Contains(c.VisibleFlags(), f) {
 				continue
 			}
 			name := flagWithDashes(f.Names()[0])
-			k := completer{app: app, ctx: t.Context()}
+			k := completer{root: root, ctx: t.Context()}
 			if slices.Contains(k.findCandidates(strings.Fields(path), "--"), name) {
 				t.Errorf("%s: completion offers %s", path, name)
 			}
 			if slices.Contains(strings.Fields(helpOf(t, path)), name) {
 				t.Errorf("%s: help mentions %s", path, name)
 			}
-			_, err := reorderArgs(app, strings.Fields(programName+" "+path+" "+name+"x"))
+			_, err := reorderArgs(root, strings.Fields(programName+" "+path+" "+name+"x"))
 			if err == nil || strings.Contains(err.Error(), "mean "+name+"?") {
 				t.Errorf("%s %sx: %v", path, name, err)
 			}

@@ -97,11 +97,6 @@ var hints = []hint{
 	{"get events", "To list recent events, run `selfware-node events`."},
 }
 
-// argumentHints has advice for commands that take no arguments here, but do in other tools.
-var argumentHints = map[string]string{
-	"run": "This command runs a node. To run your own program, describe it in a tree file and run `selfware-node apply FILE`.",
-}
-
 // findHint returns the advice for a refused word, or "" if there is none. path has the commands before
 // the word, and rest has the words after it. Advice that also fits the next word is preferred.
 func findHint(path []string, word string, rest []string) string {

@@ -2,41 +2,37 @@ package cli
 
 import (
 	"errors"
-	"slices"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/flags"
 )
 
 // This file makes every command that prints a list accept the words list and ls.
 
-// listingCommands print a list without a further word, and take no argument.
-var listingCommands = []string{"nodes", "volumes", "urls"}
-
-// listingCommandsWithArgument print a list without an argument. Their argument may be a tree with the name list or ls.
-var listingCommandsWithArgument = []string{"tree", "ports"}
-
-// isRedundantListWord reports whether word only says what the command at path does anyway.
-func isRedundantListWord(path []string, word string) bool {
-	command := strings.Join(path, " ")
-	return flags.IsListWord(word) && (slices.Contains(listingCommands, command) || command == "volumes backups") // a volume's name has a slash
+// takesTreeName reports whether the argument of a command may be a tree, which may have the name list or ls.
+func takesTreeName(c *command.Command) bool {
+	return c.ArgsUsage == "[TREE]" || c.ArgsUsage == "[PATH]"
 }
 
-// acceptListWords makes ls an alias of each subcommand list. It also makes listingCommandsWithArgument run again without
-// their argument, if that is a list word and names nothing.
-func acceptListWords(commands []*cli.Command) {
+// isRedundantListWord reports whether word only says what a command does anyway. c may be nil.
+func isRedundantListWord(c *command.Command, word string) bool {
+	return c != nil && c.IsList && !takesTreeName(c) && flags.IsListWord(word)
+}
+
+// acceptListWords makes ls an alias of each subcommand list. It also makes a list that takes the name of a tree run again
+// without its argument, if that is a list word and names nothing.
+func acceptListWords(commands []*command.Command) {
 	for _, cmd := range commands {
-		for _, sub := range cmd.Subcommands {
-			if sub.Name == "list" {
-				sub.Aliases = append(sub.Aliases, "ls")
-			}
+		if cmd.Name == "list" {
+			cmd.Aliases = append(cmd.Aliases, "ls")
 		}
+		acceptListWords(cmd.Subcommands)
 		action := cmd.Action
-		if !slices.Contains(listingCommandsWithArgument, cmd.Name) {
+		if !cmd.IsList || !takesTreeName(cmd) {
 			continue
 		}
 		cmd.Action = func(c *cli.Context) error {

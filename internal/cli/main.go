@@ -24,12 +24,13 @@ func runCommandLine(args []string, version string) int {
 	if upgraded {
 		return exit.Report(os.Stderr, err)
 	}
-	app := newApp(sig, version)
+	root := newRoot(sig)
+	line, err := parseCommandLine(root, args)
+	if err != nil {
+		return exit.Report(os.Stderr, err)
+	}
+	app := newApp(root, line, version)
 	display := &progress.Display{W: os.Stderr, Terminal: console.IsTerminal(os.Stderr) && os.Getenv("TERM") != "dumb"}
 	app.Writer, app.ErrWriter = display.Beside(console.FilterIfTerminal(os.Stdout)), display.Beside(console.FilterIfTerminal(os.Stderr))
-	args, err = reorderArgs(app, args)
-	if err == nil {
-		err = app.RunContext(display.In(ctx), args)
-	}
-	return exit.Report(os.Stderr, err)
+	return exit.Report(os.Stderr, app.RunContext(display.In(ctx), line.args))
 }

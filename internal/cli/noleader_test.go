@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -117,9 +118,7 @@ func TestCommandSaysThatItWaitsForALeader(t *testing.T) {
 		leaderless(w, r)
 	})
 	defer srv.Close()
-	app := newApp(nil, sourceVersion)
-	app.ErrWriter = stderr
-	err := app.RunContext(t.Context(), []string{"selfware-node", "--api", srv.Listener.Addr().String(), "secret", "list"})
+	err := runAgainstServer(t, "secret list", srv, io.Discard, stderr)
 	if err == nil || !strings.Contains(err.Error(), "no leader (waited 10s)") {
 		t.Errorf("the command did not explain its wait: %v", err)
 	}
@@ -149,12 +148,18 @@ func TestOldNodeWithoutALeaderIsRefusedSoon(t *testing.T) {
 func inProcess(t *testing.T, call string, srv *httptest.Server) (out, errs string, err error) {
 	t.Helper()
 	var stdout, stderr bytes.Buffer
-	app := newApp(nil, sourceVersion)
-	app.Writer, app.ErrWriter = &stdout, &stderr
-	args, err := reorderArgs(app, append(append([]string{"selfware-node"}, strings.Fields(call)...), "--api", srv.Listener.Addr().String()))
+	err = runAgainstServer(t, call, srv, &stdout, &stderr)
+	return stdout.String(), stderr.String(), err
+}
+
+func runAgainstServer(t *testing.T, call string, srv *httptest.Server, stdout, stderr io.Writer) error {
+	t.Helper()
+	root := newRoot(nil)
+	line, err := parseCommandLine(root, append(strings.Fields(programName+" "+call), "--api", srv.Listener.Addr().String()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = app.RunContext(t.Context(), args)
-	return stdout.String(), stderr.String(), err
+	app := newApp(root, line, sourceVersion)
+	app.Writer, app.ErrWriter = stdout, stderr
+	return app.RunContext(t.Context(), line.args)
 }

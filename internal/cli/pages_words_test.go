@@ -51,7 +51,7 @@ func splitCommands(line string) (commands [][]string) {
 func checkCommand(words []string) error {
 	program, args := words[0], words[1:]
 	if at := slices.IndexFunc(words, func(w string) bool { return filepath.Base(w) == "selfware-node" }); at == 0 || at > 0 && (program == "ssh" || program == "docker-compose") {
-		_, err := reorderArgs(newApp(nil, sourceVersion), words[at:])
+		_, err := reorderArgs(newRoot(nil), words[at:])
 		return err
 	}
 	switch {

@@ -68,7 +68,7 @@ func TestRemediesCanBeTyped(t *testing.T) {
 		}
 		for _, line := range command.FindAllString(string(text), -1) {
 			found++
-			if _, err := reorderArgs(newApp(nil, sourceVersion), strings.Fields(line)); err != nil {
+			if _, err := reorderArgs(newRoot(nil), strings.Fields(line)); err != nil {
 				t.Errorf("%s: %v", line, err)
 			}
 		}

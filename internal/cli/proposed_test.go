@@ -24,7 +24,7 @@ func TestProposedCommandsWorkForAnyName(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", line, err)
 			}
-			got, err := reorderArgs(newApp(nil, sourceVersion), strings.Split(strings.TrimSuffix(string(out), "\n"), "\n"))
+			got, err := reorderArgs(newRoot(nil), strings.Split(strings.TrimSuffix(string(out), "\n"), "\n"))
 			if err != nil || !slices.Equal(got[1:], want) {
 				t.Errorf("%s is read as %q (%v), want %q", line, got, err, want)
 			}

@@ -12,30 +12,31 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/test/reference"
 )
 
 // TestCommandReference: docs/reference/cli.md lists every command with its flags.
 func TestCommandReference(t *testing.T) {
-	app := newApp(nil, sourceVersion)
+	root := newRoot(nil)
 	p := reference.New("Command line", "This page lists every command of `selfware-node` with its flags. `selfware-node COMMAND --help` prints the same text, and always has an example.")
 	p.Add("Flags can come before or after the arguments, as `--name VALUE` or `--name=VALUE`. Everything after `--` is an argument. Arguments in `[ ]` are optional.")
 	p.Add("A `PATH` may be [shortened](nodes.md#short-paths).")
 	var index [][]string
 	flags := flagIndex{commands: make(map[flagRow][]string)}
-	for _, group := range commandGroups {
+	for _, group := range command.Groups {
 		var links []string
-		forEachLeafCommand(app, group, func(name string, c *cli.Command) {
+		forEachLeafCommand(root, group, func(name string, c *command.Command) {
 			links = append(links, linkToCommand(name))
 			flags.add(name, c)
 		})
-		index = append(index, []string{group.title, strings.Join(links, ", ")})
+		index = append(index, []string{string(group), strings.Join(links, ", ")})
 	}
 	p.Table([]string{"Task", "Commands"}, index)
 	p.Add("## Global flags\n\nThese flags select [the node that a command talks to](nodes.md#which-node-a-command-talks-to). " +
 		"Without them, a command uses the node on this machine, or else your last login.")
-	addFlagTable(p, flagRowsOf(app.VisibleFlags()))
+	addFlagTable(p, slices.DeleteFunc(flagRowsOf(root.VisibleFlags()), func(row flagRow) bool { return row.name == "`--help`" || row.name == "`--version`" }))
 	p.Add("## Common flags\n\nEach command says which of these flags it accepts.")
 	addFlagTable(p, flags.common)
 	p.Add("## Exit codes")
@@ -44,8 +45,8 @@ func TestCommandReference(t *testing.T) {
 		codes = append(codes, []string{c.Value, c.Text})
 	}
 	p.Table([]string{"Code", "Meaning"}, codes)
-	for _, group := range commandGroups {
-		forEachLeafCommand(app, group, func(name string, c *cli.Command) { addCommandSection(p, name, c, flags) })
+	for _, group := range command.Groups {
+		forEachLeafCommand(root, group, func(name string, c *command.Command) { addCommandSection(p, name, c, flags) })
 	}
 	p.Check(t, "../../docs/reference/cli.md")
 }
@@ -54,7 +55,7 @@ func linkToCommand(name string) string {
 	return "[`" + name + "`](#" + strings.ReplaceAll(name, " ", "-") + ")"
 }
 
-func addCommandSection(p *reference.Page, name string, c *cli.Command, flags flagIndex) {
+func addCommandSection(p *reference.Page, name string, c *command.Command, flags flagIndex) {
 	p.Add("## " + name + "\n\n" + reference.Prose(reference.Sentence(c.Usage)))
 	usage := programName + " " + name
 	if len(c.VisibleFlags()) > 0 {
@@ -65,14 +66,14 @@ func addCommandSection(p *reference.Page, name string, c *cli.Command, flags fla
 		p.Add(description(c.Description))
 	}
 	flags.addFlagsOfCommand(p, name, flagRowsOf(c.VisibleFlags()))
-	if examples := slices.DeleteFunc(slices.Clone(commandExamples[name]), onlyRepeatsUsage); len(examples) > 0 {
+	if examples := slices.DeleteFunc(slices.Clone(c.Examples), onlyRepeatsUsage); len(examples) > 0 {
 		p.Add("Examples:\n\n```\n" + formatExamples(examples, "") + "```")
 	}
 }
 
 // onlyRepeatsUsage reports whether an example has no flag, redirection or assignment, so that the line of usage says as much.
-func onlyRepeatsUsage(e example) bool {
-	return !strings.Contains(e.commandLine(), " -") && !strings.ContainsAny(e.commandLine(), "<>|=")
+func onlyRepeatsUsage(e command.Example) bool {
+	return !strings.Contains(exampleLine(e), " -") && !strings.ContainsAny(exampleLine(e), "<>|=")
 }
 
 const (
@@ -88,7 +89,7 @@ type flagIndex struct {
 	common   []flagRow
 }
 
-func (x *flagIndex) add(name string, c *cli.Command) {
+func (x *flagIndex) add(name string, c *command.Command) {
 	for _, row := range flagRowsOf(c.VisibleFlags()) {
 		x.commands[row] = append(x.commands[row], name)
 		if len(x.commands[row]) == minCommandsOfCommonFlag {
@@ -122,14 +123,12 @@ func (x *flagIndex) addFlagsOfCommand(p *reference.Page, name string, rows []fla
 }
 
 // forEachLeafCommand visits the commands and subcommands of a group that do something themselves.
-func forEachLeafCommand(app *cli.App, group commandGroup, visit func(name string, c *cli.Command)) {
-	for _, top := range group.commands {
-		forEachCommand("", []*cli.Command{app.Command(top)}, func(name string, c *cli.Command) {
-			if c.Action != nil {
-				visit(name, c)
-			}
-		})
-	}
+func forEachLeafCommand(root *command.Command, group command.Group, visit func(name string, c *command.Command)) {
+	forEachCommand("", root.SubcommandsInGroup(group), func(name string, c *command.Command) {
+		if c.Action != nil {
+			visit(name, c)
+		}
+	})
 }
 
 // description drops the indent of the help text. What is indented further is an example.
@@ -207,9 +206,9 @@ func TestSettingsReference(t *testing.T) {
 		"[Labels](../guides/maintenance.md#change-a-nodes-labels) and the [profile](../guides/maintenance.md#change-the-profile) can be changed with a reload. " +
 		"To change another setting, stop the node, which stops its children, edit the file, and run the node again. " +
 		"Leave `format`, `id`, `cluster` and `bootstrap` as they are.")
-	app := newApp(nil, sourceVersion)
-	shared := slices.DeleteFunc(app.Command("init").Flags, func(own cli.Flag) bool {
-		return !slices.ContainsFunc(app.Command("join").Flags, func(f cli.Flag) bool { return f.Names()[0] == own.Names()[0] })
+	root := newRoot(nil)
+	shared := slices.DeleteFunc(root.Subcommand("init").Flags, func(own cli.Flag) bool {
+		return !slices.ContainsFunc(root.Subcommand("join").Flags, func(f cli.Flag) bool { return f.Names()[0] == own.Names()[0] })
 	})
 	var rows [][]string
 	for _, s := range reference.Items(t, "../node/settings.go") {

@@ -10,6 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 )
@@ -21,9 +22,12 @@ type buildInfo struct {
 	Version string `json:"version"`
 }
 
-func versionCommand() *cli.Command {
-	return &cli.Command{
-		Name: "version", Usage: "print the version", Flags: []cli.Flag{flags.JSON()},
+func versionCommand() *command.Command {
+	return &command.Command{
+		Name: "version", Usage: "print the version",
+		Group: command.Other, IsReadOnly: true,
+		Examples: []command.Example{{Args: "version", Purpose: "Print the version of this binary"}},
+		Flags:    []cli.Flag{flags.JSON()},
 		Action: func(c *cli.Context) error {
 			if c.Bool("json") {
 				return console.PrintJSON(c, buildInfo{Go: runtime.Version(), Level: release.Level, Version: c.App.Version})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/fileio"
@@ -17,11 +18,16 @@ import (
 )
 
 // LockCommand returns the command lock.
-func LockCommand() *cli.Command {
-	return &cli.Command{
+func LockCommand() *command.Command {
+	return &command.Command{
 		Name: "lock", Usage: "stop storing the key that decrypts the secrets on disk",
+		Group: command.ControlAccess,
 		Description: "   In a locked cluster, a starting node gets the key from the running nodes. If all voters were down at the\n" +
 			"   same time, children that need secrets wait until you run `unlock` with the code from `recovery-code`.",
+		Examples: []command.Example{
+			{Args: "lock", Purpose: "Stop storing the key to the secrets on disk"},
+			{Args: "lock --off", Purpose: "Store the key on disk again"},
+		},
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "off", Usage: "turn the lock off, so that nodes can decrypt the secrets with their data dir again", DisableDefaultText: true},
 			flags.Yes(),
@@ -31,13 +37,15 @@ func LockCommand() *cli.Command {
 }
 
 // UnlockCommand returns the command unlock.
-func UnlockCommand() *cli.Command {
-	return &cli.Command{
+func UnlockCommand() *command.Command {
+	return &command.Command{
 		Name: "unlock", Usage: "unlock the secrets of a locked cluster with the recovery code",
+		Group: command.ControlAccess,
 		Description: "   The code is read from standard input, or from a prompt at a terminal. If the cluster is already\n" +
 			"   unlocked, the command only checks the code.",
-		Flags:  []cli.Flag{&cli.StringFlag{Name: "recovery-code-file", Value: "-", Usage: "read the recovery code from `FILE`; - is standard input"}},
-		Action: connect.WithClientPrintingResult(unlockCluster),
+		Examples: []command.Example{{Args: "unlock", Purpose: "Enter the recovery code after a power cut of the whole cluster"}},
+		Flags:    []cli.Flag{&cli.StringFlag{Name: "recovery-code-file", Value: "-", Usage: "read the recovery code from `FILE`; - is standard input"}},
+		Action:   connect.WithClientPrintingResult(unlockCluster),
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/datadir"
@@ -32,15 +33,20 @@ const machinePollInterval = 3 * time.Second
 var errDryRun = errors.New("dry run")
 
 // MachinesCommand returns the command machines.
-func MachinesCommand() *cli.Command {
-	return &cli.Command{
+func MachinesCommand() *command.Command {
+	return &command.Command{
 		Name: "machines", Usage: "set up, upgrade and reboot the cluster's machines over SSH",
-		Subcommands: []*cli.Command{
+		Group: command.SetUpCluster,
+		Subcommands: []*command.Command{
 			{
 				Name: "add", Usage: "create a cluster from machines, or add them to your cluster, and log in", ArgsUsage: "HOST...",
 				Description: "   HOST is [USER@]HOST[:PORT] for ssh. Each machine needs systemd, apt, and root or sudo without a password.\n" +
 					"   The command shows its plan and asks first. It is safe to repeat, and changes no firewall. To create a\n" +
 					"   second cluster, give it a new name with --cluster.",
+				Examples: []command.Example{
+					{Args: "machines add root@203.0.113.1 root@203.0.113.2 root@203.0.113.3", Purpose: "Turn three machines into a cluster, and log in"},
+					{Args: "machines add admin@test1 --cluster staging", Purpose: "Create a second cluster"},
+				},
 				Flags: machineFlags(installSourceFlag(),
 					&cli.StringFlag{Name: "network", Usage: "`CIDR` of the network between the nodes (default: a private network that works, or else the addresses that SSH reaches)"},
 					&cli.StringFlag{Name: "publish", Usage: "`WHERE` nodes on a private network open ports with the key publish: private or public (default: ask; private with --yes)"},
@@ -49,6 +55,7 @@ func MachinesCommand() *cli.Command {
 			},
 			{
 				Name: "upgrade", Usage: "install this client's version on one machine at a time, while programs keep running",
+				Examples: []command.Example{{Args: "machines upgrade", Purpose: "Upgrade all nodes to the version of this client"}},
 				Flags: machineFlags(installSourceFlag(),
 					&cli.BoolFlag{Name: "hold", Usage: "stay able to go back to the previous version until you run upgrade --finish", DisableDefaultText: true}),
 				Action: withMachines(func(c *cli.Context, o *machines.Operator, cluster machines.Cluster) error {
@@ -57,6 +64,7 @@ func MachinesCommand() *cli.Command {
 			},
 			{
 				Name: "reboot", Usage: "drain, reboot and undrain one machine at a time",
+				Examples: []command.Example{{Args: "machines reboot --if-needed --yes", Purpose: "Reboot the machines whose system updates need it"}},
 				Flags: machineFlags(
 					&cli.BoolFlag{Name: "if-needed", Usage: "reboot only the machines that have the file /run/reboot-required", DisableDefaultText: true},
 					&cli.BoolFlag{Name: "pause", Usage: "pause a node that has a volume without a mirror, or children that cannot move; its children are down meanwhile", DisableDefaultText: true}),

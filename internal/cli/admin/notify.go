@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -21,10 +22,11 @@ import (
 )
 
 // NotifyCommand returns the command notify.
-func NotifyCommand() *cli.Command {
-	return &cli.Command{
+func NotifyCommand() *command.Command {
+	return &command.Command{
 		Name: "notify", Usage: "send alerts about serious problems to Slack, ntfy, Alertmanager or another webhook",
-		Subcommands: []*cli.Command{
+		Group: command.Troubleshoot,
+		Subcommands: []*command.Command{
 			{
 				Name: "set", Usage: "set the webhook that receives alerts; its URL is read from standard input",
 				Description: "   An alert is sent when a critical problem begins, and when it is resolved. The same goes for a lost\n" +
@@ -32,6 +34,8 @@ func NotifyCommand() *cli.Command {
 					"   The new webhook replaces the previous webhook, and receives the current problems.\n\n" +
 					"   At a terminal, the command prompts for the URL. The URL is stored encrypted, and other commands show\n" +
 					"   only its host.",
+				Completions: []command.Completion{{Flag: "format", Words: []string{"alertmanager", "json", "slack", "text"}}},
+				Examples:    []command.Example{{Args: "notify set --format slack < webhook-url.txt", Purpose: "Send alerts to a Slack channel"}},
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "format", Usage: "`FORMAT` of the alerts: alertmanager, slack, json, or text for ntfy (required)"},
 					&cli.StringFlag{Name: "dashboard", Usage: "base `URL` of the dashboard, without /ui/, for the links in alerts"},
@@ -42,18 +46,26 @@ func NotifyCommand() *cli.Command {
 				Name: "heartbeat", Usage: "request a URL every minute; the URL is read from standard input",
 				Description: "   The leader requests the URL while the cluster has a quorum. Use a service that alerts you when the\n" +
 					"   requests stop. The heartbeat needs no webhook. Its URL is stored encrypted.",
-				Flags:  []cli.Flag{&cli.BoolFlag{Name: "remove", Usage: "stop the heartbeat, and delete its URL"}},
-				Action: connect.WithClientPrintingResult(changeHeartbeat),
+				Examples: []command.Example{{Args: "notify heartbeat < heartbeat-url.txt", Purpose: "Let an outside service notice when the whole cluster is gone"}},
+				Flags:    []cli.Flag{&cli.BoolFlag{Name: "remove", Usage: "stop the heartbeat, and delete its URL"}},
+				Action:   connect.WithClientPrintingResult(changeHeartbeat),
 			},
-			{Name: "show", Usage: "show where alerts and the heartbeat are sent, and whether delivery works", Flags: []cli.Flag{flags.JSON()}, Action: connect.WithClient(showNotify)},
+			{
+				Name: "show", Usage: "show where alerts and the heartbeat are sent, and whether delivery works",
+				IsReadOnly: true,
+				Examples:   []command.Example{{Args: "notify show", Purpose: "Check whether alerts are being delivered"}},
+				Flags:      []cli.Flag{flags.JSON()}, Action: connect.WithClient(showNotify),
+			},
 			{
 				Name: "test", Usage: "send a test alert",
+				Examples: []command.Example{{Args: "notify test", Purpose: "Send a test alert to the webhook"}},
 				Action: connect.WithClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.TestNotify(ctx)
 				}),
 			},
 			{
 				Name: "remove", Usage: "stop sending alerts, and delete the webhook URL",
+				Examples: []command.Example{{Args: "notify remove", Purpose: "Turn alerts off"}},
 				Action: connect.WithClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.RemoveNotify(ctx)
 				}),

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/fileio"
@@ -25,28 +26,38 @@ import (
 )
 
 // RaftCommand returns the command raft.
-func RaftCommand() *cli.Command {
-	return &cli.Command{
+func RaftCommand() *command.Command {
+	return &command.Command{
 		Name: "raft", Usage: "back up and restore the cluster state, list the voters, or change the leader",
-		Subcommands: []*cli.Command{
+		Group: command.BackUp,
+		Subcommands: []*command.Command{
 			{
-				Name: "peers", Usage: "list the nodes that store the cluster state, and show which of them vote", Flags: []cli.Flag{flags.JSON(), flags.Stale()},
-				Action: connect.WithClient(showPeers),
+				Name: "peers", Usage: "list the nodes that store the cluster state, and show which of them vote",
+				IsReadOnly: true,
+				Examples:   []command.Example{{Args: "raft peers", Purpose: "See which nodes vote, and which node is the leader"}},
+				Flags:      []cli.Flag{flags.JSON(), flags.Stale()},
+				Action:     connect.WithClient(showPeers),
 			},
 			{
 				Name: "transfer", Usage: "make another voter the leader", ArgsUsage: "[NODE]",
+				Examples: []command.Example{{Args: "raft transfer n2", Purpose: "Make n2 the leader"}},
 				Action: connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.Transfer(ctx, c.Args().First())
 				}),
 			},
 			{
 				Name: "snapshot", Usage: "back up and restore the cluster state",
-				Subcommands: []*cli.Command{
+				Subcommands: []*command.Command{
 					{
 						Name: "save", Usage: "save a backup of the cluster state to a file", ArgsUsage: "FILE",
+						IsReadOnly: true,
 						Description: "   The backup contains the trees and the encrypted secrets, but never volumes or logs. With --with-files it\n" +
 							"   also contains the files and images of all revisions that the cluster keeps. To restore the secrets in a new cluster,\n" +
 							"   you need a code that `recovery-code` created before the backup. FILE may be - for standard output.",
+						Examples: []command.Example{
+							{Args: "raft snapshot save backup.snap", Purpose: "Back up the cluster state"},
+							{Args: "raft snapshot save backup.snap --with-files", Purpose: "Also back up the files of the trees, so that a restore needs no sources"},
+						},
 						Flags:  []cli.Flag{&cli.BoolFlag{Name: "with-files", Usage: "include the files that were uploaded for the trees", DisableDefaultText: true}},
 						Action: connect.WithClient(saveSnapshot),
 					},
@@ -57,6 +68,10 @@ func RaftCommand() *cli.Command {
 							"   own. With the recovery code it also gets the secrets, but never the logins, tokens or receivers of alerts.\n" +
 							"   If the backup was saved with --with-files, its files are uploaded first. Volumes are not in a backup.\n" +
 							"   The command lists what it has left out, and how to set it again.",
+						Examples: []command.Example{
+							{Args: "raft snapshot restore backup.snap", Purpose: "Restore a backup in the cluster that it was taken from"},
+							{Args: "raft snapshot restore backup.snap --recovery-code-file code.txt", Purpose: "Restore a backup in a new cluster, including its secrets"},
+						},
 						Flags: []cli.Flag{flags.Yes(), recoveryCodeFileFlag(), &cli.BoolFlag{
 							Name: "replace", Usage: "with --yes: allow a backup of another cluster to replace this cluster's trees", DisableDefaultText: true,
 						}},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -14,12 +15,17 @@ import (
 )
 
 // TokenCommand returns the command token.
-func TokenCommand() *cli.Command {
-	return &cli.Command{
+func TokenCommand() *command.Command {
+	return &command.Command{
 		Name: "token", Usage: "print the token that other nodes need to join",
+		Group: command.SetUpNodes,
 		Description: "   With --worker, the command creates a new token for worker nodes. A worker node runs children. It does not\n" +
 			"   vote, and has no copy of the state, no cluster keys and no rights in the API. Unless it is trusted, it gets\n" +
 			"   secrets, volumes and backups only for a child that asks for it with needs or nodes.",
+		Examples: []command.Example{
+			{Args: "token", Purpose: "Print the join token; run this on a node of the cluster"},
+			{Args: "token --worker --for 1h --once", Purpose: "Create a token with which one worker node can join in the next hour"},
+		},
 		Flags: []cli.Flag{
 			flags.JSON(),
 			&cli.BoolFlag{Name: "rotate", Usage: "first replace the token and all other keys of the cluster", DisableDefaultText: true},

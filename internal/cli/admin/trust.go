@@ -8,26 +8,31 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 )
 
 // TrustCommand returns the command trust.
-func TrustCommand() *cli.Command {
-	return &cli.Command{
+func TrustCommand() *command.Command {
+	return &command.Command{
 		Name: "trust", Usage: "let worker nodes get the secrets and volumes of any child", ArgsUsage: "NODE...",
+		Group: command.SetUpNodes,
 		Description: "   A worker node that is not trusted gets secrets, volumes and backups only for a child that asks for it with\n" +
 			"   needs or nodes. A trusted worker node still has no vote and no cluster keys.",
-		Action: changeTrust((*client.Client).Trust),
+		Examples: []command.Example{{Args: "trust n4 n5", Purpose: "Let the worker nodes n4 and n5 run any child"}},
+		Action:   changeTrust((*client.Client).Trust),
 	}
 }
 
 // UntrustCommand returns the command untrust.
-func UntrustCommand() *cli.Command {
-	return &cli.Command{
+func UntrustCommand() *command.Command {
+	return &command.Command{
 		Name: "untrust", Usage: "stop trusting worker nodes with secrets and volumes", ArgsUsage: "NODE...",
+		Group: command.SetUpNodes,
 		Description: "   Children with secrets leave the node, unless they ask for it with needs or nodes. Volumes stay until you\n" +
 			"   move them, and status lists them.",
-		Action: changeTrust((*client.Client).Untrust),
+		Examples: []command.Example{{Args: "untrust n4", Purpose: "Keep secrets and volumes off n4, unless a child asks for that node"}},
+		Action:   changeTrust((*client.Client).Untrust),
 	}
 }
 

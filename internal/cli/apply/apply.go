@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
@@ -31,12 +32,14 @@ import (
 const maxMessageLength = 512
 
 // PlanCommand returns the command plan.
-func PlanCommand() *cli.Command {
-	return &cli.Command{
+func PlanCommand() *command.Command {
+	return &command.Command{
 		Name: "plan", Usage: "show what apply would change, without changing anything", ArgsUsage: "FILE...",
+		Group: command.TreeFiles, IsReadOnly: true, FlagInsteadOfArgs: "file",
 		Description: treefile.FilesHelp + treefile.ComposeHelp + "\n   For `files`, images and `mounts`, the plan lists the files that differ and the bytes to upload.\n   Nothing is uploaded." +
 			"\n   The exit code is 0 whenever there is a plan, even if it says that apply will be refused.",
-		Flags: append([]cli.Flag{treefile.FileFlag("compare"), pullFlag(), flags.JSON()}, treefile.ComposeFlags()...), Action: connect.WithClient(planTrees),
+		Examples: []command.Example{{Args: "plan shop.yaml", Purpose: "See what would be started, stopped or updated"}},
+		Flags:    append([]cli.Flag{treefile.FileFlag("compare"), pullFlag(), flags.JSON()}, treefile.ComposeFlags()...), Action: connect.WithClient(planTrees),
 	}
 }
 
@@ -76,9 +79,10 @@ func printPlans(c *cli.Context, plans []treePlan) error {
 }
 
 // Command returns the command apply.
-func Command() *cli.Command {
-	return &cli.Command{
+func Command() *command.Command {
+	return &command.Command{
 		Name: "apply", Usage: "deploy a tree file or a Compose file: create the tree, or update it", ArgsUsage: "FILE...",
+		Group: command.Everyday, FlagInsteadOfArgs: "file",
 		Description: treefile.FilesHelp + "\n   Several trees are applied together. If one of them is refused, none is changed.\n" +
 			"   The `files` of the children are read from paths relative to FILE, or downloaded. apply uploads the parts\n" +
 			"   that the cluster lacks, and waits until the nodes have them. If it is interrupted, run it again to resume.\n" +
@@ -87,6 +91,12 @@ func Command() *cli.Command {
 			treefile.ComposeHelp + "\n   apply builds the project's images with Docker Compose, and sets its secrets.\n\n" +
 			"   If the deploy can lose data or opens something, apply says so first. At a terminal, it then asks before it\n" +
 			"   goes on. A script is refused, unless it passes --yes.",
+		Examples: []command.Example{
+			{Args: "apply shop.yaml --wait", Purpose: "Deploy or update the tree in shop.yaml, and wait until it is running"},
+			{Args: "apply trees/ --wait --timeout 5m", Purpose: "Apply all tree files in a folder, and wait up to five minutes"},
+			{Args: "apply compose.yaml --wait", Purpose: "Build a Compose project, run its migration and deploy it"},
+			{Args: "apply shop.yaml -m v1.4", Purpose: "After a build: upload the files that changed, and note the version in the history"},
+		},
 		Flags: append([]cli.Flag{
 			treefile.FileFlag("apply"), flags.Wait("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
 			flags.UpdateTimeout(), await.StableForFlag(), flags.IfMatch(), pullFlag(),

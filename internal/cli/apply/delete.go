@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
@@ -29,15 +30,20 @@ import (
 )
 
 // DeleteCommand returns the command delete.
-func DeleteCommand() *cli.Command {
-	return &cli.Command{
+func DeleteCommand() *command.Command {
+	return &command.Command{
 		Name: "delete", Usage: "stop all children of a tree and remove the tree", ArgsUsage: "TREE...",
+		Group: command.ManagePrograms, FlagInsteadOfArgs: "file",
 		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.\n" +
 			"   The names of a named pool are deleted with their tree, so a script then needs --yes.\n" +
 			"   A worker waits for up to 30 s until the workers that depend on it have exited. That time is added to --timeout.\n" +
 			"   A tree's volumes, backups and secrets stay, unless you add --purge. That flag lists them, asks, waits until the\n" +
 			"   tree has stopped, and removes them. It also works for a tree that is already deleted. It never touches a backup\n" +
 			"   repository. Without a terminal, it changes nothing unless you add --yes.",
+		Examples: []command.Example{
+			{Args: "delete shop --wait", Purpose: "Remove the tree shop, and wait until its programs have stopped"},
+			{Args: "delete shop --purge", Purpose: "Also delete its volumes, its backups on nodes and its secrets"},
+		},
 		Flags: []cli.Flag{
 			treefile.FileFlag("delete the tree that is defined in"), flags.Wait("wait until all children have stopped"), flags.Timeout(), flags.IfMatch(), flags.Yes(),
 			&cli.BoolFlag{Name: "purge", DisableDefaultText: true, Usage: "also delete the tree's volumes, its backups on nodes and its secrets; implies --wait"},

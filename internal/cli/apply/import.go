@@ -10,6 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/fileio"
@@ -21,9 +22,10 @@ import (
 )
 
 // ImportCommand returns the command import.
-func ImportCommand() *cli.Command {
-	return &cli.Command{
+func ImportCommand() *command.Command {
+	return &command.Command{
 		Name: "import", Usage: "convert a systemd unit, compose file, Procfile, crontab or similar file to a tree file", ArgsUsage: "FILE",
+		Group: command.TreeFiles,
 		Description: "   FILE is a systemd service or timer, a supervisord configuration, a Procfile, a compose file,\n" +
 			"   a pm2 ecosystem file in JSON or a crontab. Use - for standard input. The tree file is printed,\n" +
 			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.\n\n" +
@@ -33,6 +35,11 @@ func ImportCommand() *cli.Command {
 			"   ports, host names, volumes and health check. Save the tree file beside the compose file. Its first\n" +
 			"   comments say what to do before you apply it, such as building images and copying data.\n\n" +
 			"   apply accepts a compose file without an import. --flat prints the tree that it deploys, including passwords.",
+		Completions: []command.Completion{{Flag: "format", Words: importer.Formats()}},
+		Examples: []command.Example{
+			{Args: "import Procfile --name shop > shop.yaml", Purpose: "Convert a Procfile to a tree file"},
+			{Args: "import /etc/systemd/system/api.service > api.yaml", Purpose: "Convert a systemd service"},
+		},
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if it is not detected: " + strings.Join(importer.Formats(), ", ")},
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
@@ -23,42 +24,66 @@ import (
 )
 
 // RolloutCommand returns the command rollout.
-func RolloutCommand() *cli.Command {
-	subcommand := func(verb tree.RolloutVerb, usage, description string, flags ...cli.Flag) *cli.Command {
-		return &cli.Command{
-			Name: string(verb), Usage: usage, ArgsUsage: "TREE", Description: description, Flags: flags,
-			Action: connect.WithClient(func(c *cli.Context, cl *client.Client) error { return controlRollout(c, cl, verb) }),
-		}
+func RolloutCommand() *command.Command {
+	send := func(verb tree.RolloutVerb) cli.ActionFunc {
+		return connect.WithClient(func(c *cli.Context, cl *client.Client) error { return controlRollout(c, cl, verb) })
 	}
-	return &cli.Command{
+	return &command.Command{
 		Name: "rollout", Usage: "pause, resume or roll back a tree's rolling update, or list and compare its revisions",
-		Subcommands: []*cli.Command{
-			subcommand(tree.RolloutPause, "pause a rolling update until you resume it", ""),
-			subcommand(tree.RolloutResume, "continue a rolling update that was paused, waits after its canary, or has halted after a failure", "",
-				flags.Wait("wait until the update is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()),
-			subcommand(tree.RolloutRevert, "roll back the last update, or go back to an earlier revision with --to",
-				"   Without --to, this rolls back the last update, whether it is in progress, has halted or has finished.\n"+
-					"   If workers have kept newer code in an automatic rollback, it gives them the older code too.\n"+
-					"   Otherwise, if the current revision is already a rollback, or the update to the previous revision never finished,\n"+
-					"   look up a revision with `rollout history` and give its number to --to.\n"+
+		Group: command.Everyday,
+		Subcommands: []*command.Command{
+			{
+				Name: "pause", Usage: "pause a rolling update until you resume it", ArgsUsage: "TREE",
+				Examples: []command.Example{{Args: "rollout pause shop", Purpose: "Hold a rolling update while you check the first new instance"}},
+				Action:   send(tree.RolloutPause),
+			},
+			{
+				Name: "resume", Usage: "continue a rolling update that was paused, waits after its canary, or has halted after a failure", ArgsUsage: "TREE",
+				Examples: []command.Example{{Args: "rollout resume shop", Purpose: "Continue a paused update"}},
+				Flags:    []cli.Flag{flags.Wait("wait until the update is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()},
+				Action:   send(tree.RolloutResume),
+			},
+			{
+				Name: "revert", Usage: "roll back the last update, or go back to an earlier revision with --to", ArgsUsage: "TREE",
+				Description: "   Without --to, this rolls back the last update, whether it is in progress, has halted or has finished.\n" +
+					"   If workers have kept newer code in an automatic rollback, it gives them the older code too.\n" +
+					"   Otherwise, if the current revision is already a rollback, or the update to the previous revision never finished,\n" +
+					"   look up a revision with `rollout history` and give its number to --to.\n" +
 					"   If the rollback can lose data or opens something, a person is asked, and a script needs --yes.",
-				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `NUMBER`", DefaultText: "the revision before the last update"}, flags.Yes(),
-				flags.Wait("wait until the rollback is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag()),
+				Examples: []command.Example{
+					{Args: "rollout revert shop", Purpose: "Roll back the last update"},
+					{Args: "rollout revert shop --to 3", Purpose: "Roll back to revision 3"},
+				},
+				Flags: []cli.Flag{
+					&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `NUMBER`", DefaultText: "the revision before the last update"}, flags.Yes(),
+					flags.Wait("wait until the rollback is complete and all children stay up"), flags.UpdateTimeout(), await.StableForFlag(),
+				},
+				Completions: []command.Completion{{Flag: "to", Placeholder: "TO"}},
+				Action:      send(tree.RolloutRevert),
+			},
 			{
 				Name: "history", Usage: "list the recent revisions of a tree file, and what changed in each", ArgsUsage: "TREE",
-				Flags: []cli.Flag{flags.JSON()}, Action: connect.WithClient(showTreeHistory),
+				IsReadOnly: true,
+				Examples:   []command.Example{{Args: "rollout history shop", Purpose: "List the revisions that you can roll back to"}},
+				Flags:      []cli.Flag{flags.JSON()}, Action: connect.WithClient(showTreeHistory),
 			},
 			{
 				Name: "diff", Usage: "show the differences between two revisions of a tree file", ArgsUsage: "TREE [FROM] [TO]",
+				IsReadOnly: true,
 				Description: "   FROM and TO are revision numbers, as in `rollout history`. TO defaults to the current revision,\n" +
 					"   and FROM to the previous revision.",
+				Examples: []command.Example{
+					{Args: "rollout diff shop", Purpose: "Show what the last update changed"},
+					{Args: "rollout diff shop 2 5", Purpose: "Compare revision 2 with revision 5"},
+				},
 				Flags: []cli.Flag{flags.JSON()}, Action: connect.WithClient(showRevisionDiff),
 			},
 			{
 				Name: "prune", Usage: "give up the old revisions of a tree, to make room", ArgsUsage: "TREE",
 				Description: "   You can no longer roll back to them. The current revision stays, and so does\n" +
 					"   the last earlier revision whose update has finished. Nothing restarts.",
-				Action: connect.WithClient(pruneRevisions),
+				Examples: []command.Example{{Args: "rollout prune staging", Purpose: "Let other trees use the room of its old images"}},
+				Action:   connect.WithClient(pruneRevisions),
 			},
 		},
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/treefile"
@@ -17,10 +18,12 @@ import (
 )
 
 // ValidateCommand returns the command validate.
-func ValidateCommand() *cli.Command {
-	return &cli.Command{
+func ValidateCommand() *command.Command {
+	return &command.Command{
 		Name: "validate", Usage: "check tree files for mistakes, without a cluster", ArgsUsage: "FILE...",
+		Group: command.TreeFiles, FlagInsteadOfArgs: "file",
 		Description: treefile.FilesHelp + treefile.ComposeHelp,
+		Examples:    []command.Example{{Args: "validate shop.yaml", Purpose: "Check a tree file for mistakes"}},
 		Flags:       append([]cli.Flag{treefile.FileFlag("check"), flags.JSON()}, treefile.ComposeFlags()...), Action: validateTreeFiles,
 	}
 }
@@ -104,9 +107,11 @@ func errorToMistakes(err error) (all []apitype.Mistake) {
 }
 
 // SchemaCommand returns the command schema.
-func SchemaCommand() *cli.Command {
-	return &cli.Command{
+func SchemaCommand() *command.Command {
+	return &command.Command{
 		Name: "schema", Usage: "print the JSON Schema of tree files, for editors",
+		Group:    command.TreeFiles,
+		Examples: []command.Example{{Args: "schema > tree.schema.json", Purpose: "Save the schema, so that your editor can check and complete tree files"}},
 		Action: func(c *cli.Context) error {
 			_, err := fmt.Fprintf(c.App.Writer, "%s\n", spec.Schema())
 			return err

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -25,10 +26,11 @@ import (
 const maxLoginAddresses = 3
 
 // AccessCommand returns the command access.
-func AccessCommand() *cli.Command {
-	return &cli.Command{
+func AccessCommand() *command.Command {
+	return &command.Command{
 		Name: "access", Usage: "manage who may use the cluster, and with which role",
-		Subcommands: []*cli.Command{
+		Group: command.ControlAccess,
+		Subcommands: []*command.Command{
 			{
 				Name: "add", Usage: "give a person or a program access to the cluster, or change their role", ArgsUsage: "NAME",
 				Description: "   Prints a login command that the person can use once. The roles are:\n\n" +
@@ -37,6 +39,11 @@ func AccessCommand() *cli.Command {
 					"       admin    do everything\n\n" +
 					"   If NAME has access already, the command replaces it. It is refused if it leaves out --tree, --as or\n" +
 					"   --for, and NAME has that limit. To drop a limit, first run `access remove`.",
+				Completions: []command.Completion{{Flag: "role", Words: []string{"admin", "operate", "view"}}},
+				Examples: []command.Example{
+					{Args: "access add ann --role operate", Purpose: "Print a login command for a colleague"},
+					{Args: "access add ci --role admin --tree shop --as www --print", Purpose: "Create a credential with which CI can deploy only the tree shop"},
+				},
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "role", Usage: "`ROLE` to give: view, operate or admin (required)"},
 					&cli.StringFlag{Name: "tree", Usage: "limit the access to this `TREE`"},
@@ -49,19 +56,27 @@ func AccessCommand() *cli.Command {
 				},
 				Action: connect.WithClient(grantAccess),
 			},
-			{Name: "list", Usage: "list who has access, and when they last used it", Flags: []cli.Flag{flags.JSON()}, Action: connect.WithClient(listAccess)},
+			{
+				Name: "list", Usage: "list who has access, and when they last used it",
+				IsReadOnly: true,
+				Examples:   []command.Example{{Args: "access list", Purpose: "See who has access, and with which role"}},
+				Flags:      []cli.Flag{flags.JSON()}, Action: connect.WithClient(listAccess),
+			},
 			{
 				Name: "remove", Usage: "revoke the access of a person or a program immediately", ArgsUsage: "NAME",
+				Examples: []command.Example{{Args: "access remove ann", Purpose: "Revoke the access of ann"}},
 				Action: connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.Ungrant(ctx, c.Args().First())
 				}),
 			},
 			{
 				Name: "ca", Usage: "print the cluster's CA certificate, which clients such as curl need to verify the nodes",
+				IsReadOnly: true,
 				Description: "   With the certificate in the file ca.pem, and a credential from `access add --print` in the file token,\n" +
 					"   you can call the API like this:\n\n" +
 					"       curl --cacert ca.pem -H \"Authorization: Bearer $(cat token)\" https://10.0.0.1:7402/v1/status",
-				Action: printCA,
+				Examples: []command.Example{{Args: "access ca > ca.pem", Purpose: "Save the CA certificate for curl or Prometheus"}},
+				Action:   printCA,
 			},
 		},
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -26,9 +27,10 @@ import (
 )
 
 // LoginCommand returns the command login.
-func LoginCommand() *cli.Command {
-	return &cli.Command{
+func LoginCommand() *command.Command {
+	return &command.Command{
 		Name: "login", Usage: "log in to a cluster from this machine, with a login token or through SSH", ArgsUsage: "[WORD...]",
+		Group: command.ControlAccess,
 		Description: "   WORD is the login token that an admin gets from `access add`. Without WORD, the token is read from\n" +
 			"   standard input. If you have root or sudo on the nodes, you need no token: give ssh://[USER@]HOST[:PORT]\n" +
 			"   for one or more of them. With --cluster NAME, the login gets that name.\n\n" +
@@ -36,6 +38,11 @@ func LoginCommand() *cli.Command {
 			"   node, or you have access to a node in /var/lib/selfware. If you have several logins, commands use the\n" +
 			"   latest, or the login that --cluster names. To switch back to an earlier login, run `login CLUSTER` with\n" +
 			"   the name or id of its cluster.",
+		Examples: []command.Example{
+			{Args: "login", Purpose: "Paste the login token at a prompt"},
+			{Args: "login --token-file login.txt --via ann@web1", Purpose: "Read the login token from a file, and connect through SSH"},
+			{Args: "login ssh://root@web1 ssh://root@web2 --cluster prod", Purpose: "Log in as an admin without a token, and call the cluster prod"},
+		},
 		Flags: []cli.Flag{
 			flags.TokenFile("read the login token from `FILE`"),
 			&cli.StringSliceFlag{Name: "via", Usage: "reach the cluster through any SSH account on this node's `HOST`; can be repeated"},
@@ -45,9 +52,12 @@ func LoginCommand() *cli.Command {
 }
 
 // LogoutCommand returns the command logout.
-func LogoutCommand() *cli.Command {
-	return &cli.Command{
-		Name: "logout", Usage: "remove the current login from this machine", Action: runLogout,
+func LogoutCommand() *command.Command {
+	return &command.Command{
+		Name: "logout", Usage: "remove the current login from this machine",
+		Group:    command.ControlAccess,
+		Examples: []command.Example{{Args: "logout", Purpose: "Remove the current login from this machine"}},
+		Action:   runLogout,
 	}
 }
 

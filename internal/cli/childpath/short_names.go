@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/tree"
@@ -91,12 +92,10 @@ func chooseOnlyPath(name string, paths []string, fits func(string) bool) (string
 
 // AcceptWithoutSupervisors makes each command with a PATH run again with the full path, if it has not found the
 // path as it was given. A command has changed nothing at that point.
-func AcceptWithoutSupervisors(commands []*cli.Command) {
+func AcceptWithoutSupervisors(commands []*command.Command) {
 	for _, cmd := range commands {
 		action := cmd.Action
-		if cmd.Name == "instances" {
-			AcceptWithoutSupervisors(cmd.Subcommands)
-		}
+		AcceptWithoutSupervisors(cmd.Subcommands)
 		if !strings.HasPrefix(strings.TrimPrefix(cmd.ArgsUsage, "["), "PATH") {
 			continue
 		}

@@ -2,11 +2,10 @@ package connect
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/remote/logins"
 )
 
@@ -20,16 +19,8 @@ func AnnounceCluster(c *cli.Context, l *logins.Login) {
 	}
 }
 
-// readOnlyCommands never change a cluster. Every other command that connects to one announces it.
-var readOnlyCommands = []string{
-	"status", "tree", "nodes", "events", "logs", "why", "explain", "plan", "rollout history", "rollout diff",
-	"secret list", "volumes", "volumes backups", "urls", "urls ca", "ports", "notify show",
-	"raft peers", "raft snapshot save", "access list", "access ca", "version",
-}
-
 func mayChangeCluster(c *cli.Context) bool {
-	name := strings.TrimPrefix(c.Command.HelpName, c.App.HelpName+" ")
-	return !c.Bool("dry-run") && !slices.Contains(readOnlyCommands, name)
+	return !c.Bool("dry-run") && !command.Running(c).IsReadOnly
 }
 
 // WarnIfLoginIsOverridden warns if later commands would not use the login that was just saved.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -33,13 +34,18 @@ const (
 )
 
 // ExecCommand returns the command exec.
-func ExecCommand(sig *signals.Handler) *cli.Command {
-	return &cli.Command{
+func ExecCommand(sig *signals.Handler) *command.Command {
+	return &command.Command{
 		Name: "exec", Usage: "run a command with the user, folder and variables of a child, on its node", ArgsUsage: "PATH -- COMMAND...",
+		Group: command.ConnectToPrograms,
 		Description: "   PATH is a running child, unless you add --new. If it has several instances, one that is ready is chosen.\n" +
 			"   The command gets a terminal if standard input and output are terminals. It is killed, with everything\n" +
 			"   that it has started, when the connection ends or the child exits. The exit code is that of the command.\n" +
 			"   This needs the role admin, and is recorded as an event, without the command's arguments.",
+		Examples: []command.Example{
+			{Args: "exec shop/web -- sh", Purpose: "Open a shell with the user, folder and variables of shop/web"},
+			{Args: "exec shop/db -- pg_dump shop > shop.sql", Purpose: "Run a command on the node of shop/db, and save its output here"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "user", Aliases: []string{"u"}, Usage: "run the command as this `USER` or USER:GROUP (default: the child's user)"},
 			&cli.BoolFlag{Name: "new", Usage: "run it in a new container with the child's image, variables and volumes, but without its entry point", DisableDefaultText: true},

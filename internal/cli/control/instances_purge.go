@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -19,21 +20,22 @@ import (
 	"github.com/selfware/selfware/internal/cli/signals"
 )
 
-func removeInstancesCommand() *cli.Command {
+func removeInstancesCommand() *command.Command {
 	purge := &cli.BoolFlag{Name: "purge", DisableDefaultText: true, Usage: "also erase their volumes, logs and backups; implies --wait"}
-	command := changeInstancesCommand("remove", "stop and remove instances; their data is kept unless you add --purge", "wait until these instances have exited",
+	remove := changeInstancesCommand("remove", "stop and remove instances; their data is kept unless you add --purge", "wait until these instances have exited",
 		(*client.Client).RemoveInstances, purge, flags.Yes())
-	command.Description = "   --purge also works for names that were removed earlier. It needs the role admin, and a script needs --yes.\n" +
+	remove.Description = "   --purge also works for names that were removed earlier. It needs the role admin, and a script needs --yes.\n" +
 		"   It waits for up to 10 minutes, unless you set --timeout. If a node or the repository cannot be reached, it says so\n" +
 		"   and exits with code 1, and the cluster finishes the erasure later."
-	removeOnly := command.Action
-	command.Action = func(c *cli.Context) error {
+	remove.Examples = []command.Example{{Args: "instances remove saas/tenants bolt", Purpose: "Stop the instance of a customer, and keep its volumes"}}
+	removeOnly := remove.Action
+	remove.Action = func(c *cli.Context) error {
 		if c.Bool("purge") {
 			return connect.WithClient(purgeInstances)(c)
 		}
 		return removeOnly(c)
 	}
-	return command
+	return remove
 }
 
 func purgeInstances(c *cli.Context, cl *client.Client) error {

@@ -6,18 +6,21 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
 )
 
 // ReloadCommand returns the command reload.
-func ReloadCommand() *cli.Command {
-	return &cli.Command{
+func ReloadCommand() *command.Command {
+	return &command.Command{
 		Name: "reload", Usage: "make programs reload their configuration, without a restart", ArgsUsage: "PATH",
+		Group: command.ManagePrograms,
 		Description: "   PATH is a child, a supervisor or a tree. The key reload in the tree file sets how a child reloads.\n" +
 			"   Children reload one at a time, in start order. The command stops at the first failure, so that\n   a bad configuration does not reach the other children.",
-		Action: connect.WithClient(reloadChildren),
+		Examples: []command.Example{{Args: "reload shop/nginx", Purpose: "Make nginx read its configuration again"}},
+		Action:   connect.WithClient(reloadChildren),
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -29,7 +30,7 @@ import (
 )
 
 // RestartCommand returns the command restart.
-func RestartCommand() *cli.Command {
+func RestartCommand() *command.Command {
 	restart := verbCommand("restart", "stop children and start them again",
 		&cli.BoolFlag{Name: "rolling", Usage: "restart the children in turns, by their update policy; this is the default for instances", DisableDefaultText: true},
 		&cli.BoolFlag{Name: "all-at-once", Usage: "stop all children together, even instances", DisableDefaultText: true},
@@ -40,6 +41,12 @@ func RestartCommand() *cli.Command {
 			Name: "outdated", DisableDefaultText: true,
 			Usage: "after a package update, restart the children on this machine that still use a replaced program or library, one at a time; PATH is optional",
 		})
+	restart.Group, restart.FlagInsteadOfArgs = command.Everyday, "outdated"
+	restart.Examples = []command.Example{
+		{Args: "restart shop/web/2", Purpose: "Restart one instance"},
+		{Args: "restart shop/web --rolling --wait", Purpose: "Restart all instances without downtime"},
+		{Args: "restart shop --dry-run", Purpose: "Preview a restart of the whole tree"},
+	}
 	restart.Action = func(c *cli.Context) error {
 		switch err := checkRestartFlags(c); {
 		case err != nil:

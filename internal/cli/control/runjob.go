@@ -21,6 +21,7 @@ import (
 	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/show"
@@ -36,13 +37,18 @@ const (
 )
 
 // RunJobCommand returns the command run-job.
-func RunJobCommand() *cli.Command {
-	return &cli.Command{
+func RunJobCommand() *command.Command {
+	return &command.Command{
 		Name: "run-job", Usage: "run a job or a backup now, print its output, and exit with its exit code", ArgsUsage: "PATH [-- ARGS...]",
+		Group: command.ManagePrograms,
 		Description: "   ARGS are added to the arguments in the tree file; passing them needs the role admin. The exit code\n" +
 			"   is 128 plus the signal number if a signal killed the program, 124 if the run timed out, and 1 if\n" +
 			"   it failed in another way. If you interrupt this command, the job keeps running.\n\n" +
 			"   To back up the volumes of a child, add /backup to its path, as in shop/db/backup.",
+		Examples: []command.Example{
+			{Args: "run-job shop/backup", Purpose: "Run a scheduled job now, and watch its output"},
+			{Args: "run-job shop/report -- 2029-03", Purpose: "Run a job with an additional argument"},
+		},
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "cancel", Usage: "for a backup: start no run, and cancel those that are under way", DisableDefaultText: true},

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
@@ -16,20 +17,32 @@ import (
 )
 
 // StartCommand returns the command start.
-func StartCommand() *cli.Command {
-	return verbCommand("start", "start children that are stopped, have failed or have finished",
+func StartCommand() *command.Command {
+	start := verbCommand("start", "start children that are stopped, have failed or have finished",
 		flags.Wait("wait until the children are ready and stay up; exit with code 1 if one of them fails or reaches its restart limit"), flags.ChildrenTimeout(), await.StableForFlag())
+	start.Group = command.ManagePrograms
+	start.Examples = []command.Example{
+		{Args: "start shop/worker", Purpose: "Start a program that was stopped or has failed"},
+		{Args: "start shop/db --wait", Purpose: "Start a program, and wait until it is ready"},
+	}
+	return start
 }
 
 // StopCommand returns the command stop.
-func StopCommand() *cli.Command {
-	return verbCommand("stop", "stop children until you start them again",
+func StopCommand() *command.Command {
+	stop := verbCommand("stop", "stop children until you start them again",
 		flags.Wait("wait until their processes have exited; the time for which a worker waits for its clients is added to --timeout"), flags.ChildrenTimeout())
+	stop.Group = command.ManagePrograms
+	stop.Examples = []command.Example{
+		{Args: "stop shop/worker", Purpose: "Stop one program"},
+		{Args: "stop shop --wait", Purpose: "Stop all programs of a tree, and wait until they have exited"},
+	}
+	return stop
 }
 
 // verbCommand returns a command that sends the operation with its name for each path.
-func verbCommand(name, usage string, own ...cli.Flag) *cli.Command {
-	return &cli.Command{
+func verbCommand(name, usage string, own ...cli.Flag) *command.Command {
+	return &command.Command{
 		Name: name, Usage: usage, ArgsUsage: "PATH...", Flags: own,
 		Description: "   PATH is a child, a supervisor or a tree. If you give several paths, all of them are checked first.\n" +
 			"   The command does not wait for one path before it goes on to the next.",
@@ -79,12 +92,14 @@ func SendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path
 }
 
 // ScaleCommand returns the command scale.
-func ScaleCommand() *cli.Command {
-	return &cli.Command{
+func ScaleCommand() *command.Command {
+	return &command.Command{
 		Name: "scale", Usage: "change the number of instances of a worker or a pool", ArgsUsage: "PATH SIZE",
+		Group: command.ManagePrograms,
 		Description: "   New instances start, or the instances with the highest numbers stop. The others keep running.\n" +
 			"   A worker without replicas keeps serving until one of its new instances is ready.\n" +
 			"   The new size lasts until you change the key replicas or size in the tree file. Other changes to the file keep it.",
+		Examples: []command.Example{{Args: "scale shop/workers 5", Purpose: "Run five instances of shop/workers"}},
 		Flags: []cli.Flag{
 			flags.Wait("wait until the removed instances have exited, or until all instances are ready and stay up"), flags.ChildrenTimeout(), await.StableForFlag(),
 			flags.Yes(),

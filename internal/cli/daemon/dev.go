@@ -10,18 +10,27 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/dev"
 	"github.com/selfware/selfware/internal/cli/exit"
+	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/cli/treefile"
 )
 
-func devCommand(l launcher) *cli.Command {
-	return &cli.Command{
+// DevCommand returns the command dev.
+func DevCommand(sig *signals.Handler) *command.Command {
+	l := launcher{signals: sig}
+	return &command.Command{
 		Name: "dev", Usage: "run a temporary cluster on this machine, to try things out",
 		ArgsUsage: "[TREE.yaml]",
+		Group:     command.SetUpCluster,
 		Description: "   Starts the nodes on loopback addresses, applies TREE.yaml if it is given, and prints events as they\n" +
 			"   happen. Ctrl-C stops all nodes and their programs.",
+		Examples: []command.Example{
+			{Args: "dev shop.yaml", Purpose: "Try a tree file on a temporary cluster of three nodes"},
+			{Args: "dev --nodes 5 --data ./cluster", Purpose: "Run five nodes, and keep their data for the next time"},
+		},
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "nodes", Value: 3, Usage: "`NUMBER` of nodes"},
 			&cli.StringFlag{Name: "profile", Value: "fast", Usage: "timeout `PROFILE`: lan, patient, cloud, fast or wan"},

@@ -12,22 +12,31 @@ import (
 
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/journal"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/wire/netmap"
 )
 
-func initCommand(l launcher) *cli.Command {
-	return &cli.Command{
+// InitCommand returns the command init.
+func InitCommand(sig *signals.Handler) *command.Command {
+	l := launcher{signals: sig}
+	return &command.Command{
 		Name: "init", Usage: "create a new cluster and run its first node",
+		Group: command.SetUpCluster,
 		Description: "   Prepares the data dir, prints the command with which other machines join, and runs the node in the\n" +
 			"   foreground.\n\n" +
 			"   If the data dir is already prepared, the same command starts the node again. Until the node has run for\n" +
 			"   the first time, you can correct any setting by repeating the command with other flags. After that, only\n" +
 			"   --bind, --advertise, --port and --store can be changed this way.",
+		Examples: []command.Example{
+			{Args: "init --data /var/lib/selfware --bind 10.0.0.1", Purpose: "Create a cluster, and run its first node in the foreground"},
+			{Args: "init --data /var/lib/selfware --bind 10.0.0.1 --no-run", Purpose: "Only prepare the node, so that systemd can run it"},
+		},
 		Flags: append(settingsFlags(), flags.TokenFile("also write the join token to `FILE` (mode 0600)"),
 			&cli.StringFlag{Name: "container-range", Usage: "range of addresses for containers, as `CIDR` (default: 10.208.0.0/12, or another range if a node has a route to it)"}),
 		Action: l.initNode,

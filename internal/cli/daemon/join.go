@@ -20,11 +20,13 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/knock"
 	"github.com/selfware/selfware/internal/cli/progress"
+	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/decide/profiles"
 	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/remote/peerversion"
@@ -33,15 +35,22 @@ import (
 // leaderContactTimeout is how long join keeps trying to reach the leader, which may have just changed.
 const leaderContactTimeout = 5 * time.Second
 
-func joinCommand(l launcher) *cli.Command {
-	return &cli.Command{
+// JoinCommand returns the command join.
+func JoinCommand(sig *signals.Handler) *command.Command {
+	l := launcher{signals: sig}
+	return &command.Command{
 		Name: "join", Usage: "add this machine to a cluster and run its node",
 		ArgsUsage: "ADDR",
+		Group:     command.SetUpCluster,
 		Description: "   ADDR is the host of any node in the cluster, or host:port if its cluster port is not 7401. The command\n" +
 			"   prepares the data dir and runs the node in the foreground.\n\n" +
 			"   If the data dir is already prepared, the same command starts the node again. Until the cluster has\n" +
 			"   accepted the node, you can correct any setting by repeating the command with other flags. After that,\n" +
 			"   only --bind, --advertise, --port and --store can be changed this way.",
+		Examples: []command.Example{
+			{Args: "join 10.0.0.1 --data /var/lib/selfware --token-file join-token", Purpose: "Join the cluster of the node at 10.0.0.1"},
+			{Args: "join 10.0.0.1 --data /var/lib/selfware --token-file join-token --label disk=ssd --no-run", Purpose: "Only prepare the node, and give it a label"},
+		},
 		Flags: append(settingsFlags(),
 			&cli.StringFlag{Name: "token", Usage: "join `TOKEN`, which \"selfware-node token\" prints on a node of the cluster [$SELFWARE_TOKEN]"},
 			flags.TokenFile("read the join token from `FILE`; if the file is missing or empty, wait for it until the timeout; a member ignores the token of another cluster, except with --no-run"),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/datadir"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -17,15 +18,21 @@ import (
 	"github.com/selfware/selfware/internal/node"
 )
 
-func recoverCommand() *cli.Command {
-	return &cli.Command{
+// RecoverCommand returns the command recover.
+func RecoverCommand() *command.Command {
+	return &command.Command{
 		Name: "recover", Usage: "rebuild a cluster that has permanently lost the majority of its voters",
 		ArgsUsage: "[OTHER-DIR...]",
+		Group:     command.BackUp,
 		Description: "   Use this only if the lost voters will not come back. The command reads the data dir of a stopped node,\n" +
 			"   shows what would be lost, and asks for confirmation. It then makes that node the only voter. To find the\n" +
 			"   node with the newest data, add the data dirs of other nodes as OTHER-DIR.\n\n" +
 			"   The other nodes retire when they reach the recovered node, and then refuse to start. If the recovery was\n" +
 			"   a mistake, stop the recovered node, and run this command with --undo on each retired node.",
+		Examples: []command.Example{
+			{Args: "recover --data /var/lib/selfware", Purpose: "Rebuild the cluster from the stopped node on this machine"},
+			{Args: "recover --undo", Purpose: "Let this node start again after a mistaken recovery on another machine"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringSliceFlag{Name: "data", Usage: "data `DIR` of the stopped node to recover from; repeat the flag to compare other data dirs"},
 			flags.Yes(), &cli.BoolFlag{Name: "force", Usage: "recover even if the majority is not lost, or if another data dir has newer data", DisableDefaultText: true},

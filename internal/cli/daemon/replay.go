@@ -10,6 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/dashboard"
 	"github.com/selfware/selfware/internal/cli/datadir"
@@ -21,12 +22,18 @@ import (
 	"github.com/selfware/selfware/internal/server/web"
 )
 
-func replayCommand() *cli.Command {
-	return &cli.Command{
+// ReplayCommand returns the command replay.
+func ReplayCommand() *command.Command {
+	return &command.Command{
 		Name: "replay", Usage: "review past decisions from the raft log of a stopped node, or compare them with other restart policies",
 		ArgsUsage: "[DIR]",
+		Group:     command.Troubleshoot,
 		Description: "   DIR (or --data) is the data dir of a stopped node. It is only read. With --policy, the recorded events\n" +
 			"   are replayed with the restart policies of another tree file, and the decisions that differ are marked.",
+		Examples: []command.Example{
+			{Args: "replay /var/lib/selfware --path shop/worker", Purpose: "Review the past decisions about one program, while the node is stopped"},
+			{Args: "replay /var/lib/selfware --policy shop.yaml", Purpose: "See what other restart policies would have done"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "log", Usage: "read this raft.db `FILE` instead of a data dir; its folders wal and snapshots must be next to it"},
 			&cli.Uint64Flag{Name: "index", Usage: "show only log entry `N`", DefaultText: "all"},

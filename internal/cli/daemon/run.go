@@ -19,9 +19,11 @@ import (
 
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/wait"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/datadir"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
+	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/process/keeper"
 )
@@ -34,20 +36,27 @@ const (
 	maxStartDelay = time.Minute
 )
 
-func runNodeCommand(l launcher) *cli.Command {
-	return &cli.Command{
+// RunCommand returns the command run.
+func RunCommand(sig *signals.Handler) *command.Command {
+	l := launcher{signals: sig}
+	return &command.Command{
 		Name: "run", Usage: "run a node that init or join has prepared",
-		Flags:  []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag(), orInitFlag()},
-		Before: saveAPINames,
-		Action: l.runNode,
+		Group:    command.SetUpNodes,
+		ArgsHint: "This command runs a node. To run your own program, describe it in a tree file and run `selfware-node apply FILE`.",
+		Examples: []command.Example{{Args: "run --data /var/lib/selfware", Purpose: "Run a node that init or join has prepared"}},
+		Flags:    []cli.Flag{logLevelFlag(), logFormatFlag(), stopTimeoutFlag(), apiNameFlag(), orInitFlag()},
+		Before:   saveAPINames,
+		Action:   l.runNode,
 	}
 }
 
-func agentCommand(l launcher) *cli.Command {
-	return &cli.Command{
+// InternalCommands returns the hidden commands that only a node runs.
+func InternalCommands(sig *signals.Handler) []*command.Command {
+	l := launcher{signals: sig}
+	return []*command.Command{{
 		Name: "agent", Usage: "run the agent of a node; only the node's keeper uses this command", Hidden: true,
 		Flags: []cli.Flag{logLevelFlag()}, Action: l.runAgent,
-	}
+	}}
 }
 
 func orInitFlag() cli.Flag {

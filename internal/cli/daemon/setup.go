@@ -126,8 +126,7 @@ func execRunCommand(c *cli.Context, dir string) {
 		return
 	}
 	args := []string{os.Args[0], "run", "--data", dir}
-	run := c.App.Command("run")
-	for _, f := range run.Flags {
+	for _, f := range RunCommand(nil).Flags {
 		if name := f.Names()[0]; name != "data" && name != "api-name" && c.IsSet(name) { // API names are already stored in the data dir
 			args = append(args, "--"+name+"="+c.String(name))
 		}

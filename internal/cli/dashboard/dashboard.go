@@ -3,18 +3,21 @@ package dashboard
 import (
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/exit"
 )
 
 // Command returns the command dashboard.
-func Command() *cli.Command {
-	return &cli.Command{
+func Command() *command.Command {
+	return &command.Command{
 		Name: "dashboard", Usage: "serve the web dashboard on this machine, using your login or the local node",
+		Group: command.Troubleshoot,
 		Description: "   Only browsers that run under your own user account can open the dashboard. If a node does not answer,\n" +
 			"   the dashboard switches to another node of the cluster that you are logged in to.",
-		Flags:  []cli.Flag{ListenFlag()},
-		Action: connect.WithClient(serveDashboard),
+		Examples: []command.Example{{Args: "dashboard", Purpose: "Serve the dashboard at http://127.0.0.1:7409/ui/"}},
+		Flags:    []cli.Flag{ListenFlag()},
+		Action:   connect.WithClient(serveDashboard),
 	}
 }
 

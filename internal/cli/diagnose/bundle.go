@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/cli/bundle"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/fileio"
@@ -24,13 +25,18 @@ import (
 const bundleLogLines = 10_000
 
 // BundleCommand returns the command bundle.
-func BundleCommand() *cli.Command {
-	return &cli.Command{
+func BundleCommand() *command.Command {
+	return &command.Command{
 		Name: "bundle", Usage: "collect problems, events, trees and node logs in an archive for a bug report",
 		ArgsUsage: "[FILE]",
+		Group:     command.Troubleshoot,
 		Description: "   The archive contains no keys or tokens. Environment variables, arguments and URLs are replaced by their\n" +
 			"   lengths. The command works without a leader, and reads the data dir if the node is not running. FILE is\n" +
 			"   the name of a new .tar.gz file, or - for standard output.",
+		Examples: []command.Example{
+			{Args: "bundle", Purpose: "Write an archive to attach to a bug report"},
+			{Args: "bundle report.tar.gz --logs shop/web/1", Purpose: "Also include the unfiltered output of one program"},
+		},
 		Flags:  []cli.Flag{&cli.StringSliceFlag{Name: "logs", Usage: "include the recent output of the program at `PATH`, unfiltered, so it may contain secrets; may be repeated"}},
 		Action: writeBundle,
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -18,12 +19,17 @@ import (
 )
 
 // DoctorCommand returns the command doctor.
-func DoctorCommand() *cli.Command {
-	return &cli.Command{
+func DoctorCommand() *command.Command {
+	return &command.Command{
 		Name: "doctor", Usage: "check the ports, disks, clocks and setup of all machines, and suggest fixes",
+		Group: command.Troubleshoot,
 		Description: "   The command changes nothing and works without a leader. If the node is not running, it checks only this\n" +
 			"   machine. Each node that has what images need starts a small container, and removes it again. The command\n" +
 			"   exits with code 1 if it finds a critical problem (✖).",
+		Examples: []command.Example{
+			{Args: "doctor", Purpose: "Check all machines of the cluster"},
+			{Args: "doctor --before-join 10.0.0.1 --token-file join-token", Purpose: "Check a new machine before it joins the cluster"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "before-join", Usage: "check a machine that has no node yet, and its connection to the node at `ADDR`"},
 			&cli.StringFlag{Name: "token", Usage: "with --before-join: the join `TOKEN`, which lets the nodes test their connections to this machine too [$SELFWARE_TOKEN]"},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -19,15 +20,20 @@ import (
 )
 
 // NetworkCommand returns the command network.
-func NetworkCommand() *cli.Command {
-	return &cli.Command{
+func NetworkCommand() *command.Command {
+	return &command.Command{
 		Name: "network", Usage: "show or change the range of addresses for containers, and their firewall setting",
+		Group: command.SetUpNodes,
 		Description: "   Each node gets a block of the range, a /22, with its first container. Change the range if it overlaps a\n" +
 			"   network that containers must reach, or has no room for another node.\n\n" +
 			"   Running containers keep their addresses. Until they restart, they reach other nodes only through declared\n" +
 			"   ports, and `status` lists them. A larger range that begins at the same address affects no container.\n\n" +
 			"   With --docker-user on, the new outgoing connections of containers pass through the iptables chain\n" +
 			"   DOCKER-USER, on machines that have it. This is the default in new clusters.",
+		Examples: []command.Example{
+			{Args: "network", Purpose: "Show the range and each node's block"},
+			{Args: "network --range 172.28.0.0/14", Purpose: "Give new containers addresses from another range"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "range", Usage: "change the range to `CIDR`, with a prefix from /8 to /20; needs the role admin"},
 			&cli.StringFlag{Name: "docker-user", Usage: "turn the rules in DOCKER-USER on or off for containers (`STATE`); needs the role admin"},

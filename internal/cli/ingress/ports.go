@@ -18,6 +18,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -30,27 +31,34 @@ import (
 const portPathHelp = "   PATH is a child that has ports. Its first port is used; write PATH:NAME to choose another.\n   The command needs the role operate."
 
 // PortsCommand returns the command ports.
-func PortsCommand() *cli.Command {
-	return &cli.Command{
+func PortsCommand() *command.Command {
+	return &command.Command{
 		Name: "ports", Usage: "list the ports of children, their addresses and the nodes that serve them", ArgsUsage: "[PATH]",
+		Group: command.ConnectToPrograms, IsReadOnly: true, IsList: true,
 		Description: "   OPEN and HELD count client connections on the node that you ask. A held connection is waiting\n   for an instance to become ready.",
+		Examples:    []command.Example{{Args: "ports shop", Purpose: "List the ports of the programs in shop"}},
 		Flags:       []cli.Flag{flags.JSON(), flags.Stale()}, Action: connect.WithClientOrLastKnown(showPorts),
 	}
 }
 
 // ConnectCommand returns the command connect.
-func ConnectCommand() *cli.Command {
-	return &cli.Command{
+func ConnectCommand() *command.Command {
+	return &command.Command{
 		Name: "connect", Usage: "connect standard input and output to a port of a child, wherever it runs", ArgsUsage: "PATH",
-		Description: portPathHelp + "\n   The command exits when the program closes the connection.", Action: connect.WithClient(connectPort),
+		Group:       command.ConnectToPrograms,
+		Description: portPathHelp + "\n   The command exits when the program closes the connection.",
+		Examples:    []command.Example{{Args: "connect shop/redis", Purpose: "Type commands directly into a connection to shop/redis"}},
+		Action:      connect.WithClient(connectPort),
 	}
 }
 
 // ForwardCommand returns the command forward.
-func ForwardCommand() *cli.Command {
-	return &cli.Command{
+func ForwardCommand() *command.Command {
+	return &command.Command{
 		Name: "forward", Usage: "forward a local port to a port of a child, until you press Ctrl-C", ArgsUsage: "PATH [LOCAL]",
+		Group:       command.ConnectToPrograms,
 		Description: portPathHelp + "\n   LOCAL is a port or host:port. The default is the child's port on 127.0.0.1, or a free port if\n   that port is in use.",
+		Examples:    []command.Example{{Args: "forward shop/db 15432", Purpose: "Make the database available on this machine at 127.0.0.1:15432"}},
 		Action:      connect.WithClient(forwardPort),
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/site"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -28,16 +29,23 @@ import (
 const maxRootSize = 16 << 10
 
 // URLsCommand returns the command urls.
-func URLsCommand() *cli.Command {
-	return &cli.Command{
+func URLsCommand() *command.Command {
+	return &command.Command{
 		Name: "urls", Usage: "list the URLs of all trees, with their certificates and requests",
+		Group: command.ConnectToPrograms, IsReadOnly: true, IsList: true,
 		Description: "   A port gets a URL with the key `url` in its tree file. The figures are those of the last minute.",
+		Examples:    []command.Example{{Args: "urls", Purpose: "List all URLs, with their certificates"}},
 		Flags:       []cli.Flag{flags.JSON()}, Action: connect.WithClient(listURLs),
-		Subcommands: []*cli.Command{
+		Subcommands: []*command.Command{
 			{
 				Name: "set", Usage: "change the settings for all URLs",
+				AllowsEmptyFlags: true,
 				Description: "   Settings that you leave out stay as they are. An empty value, such as --nodes '', restores the default.\n" +
 					"   A new --acme replaces the automatic certificates, and resets --acme-internal and --eab-key-id.",
+				Examples: []command.Example{
+					{Args: "urls set --email ops@example.com", Purpose: "Give the CA a contact address"},
+					{Args: "urls set --trust 10.0.0.2 --proxy-protocol", Purpose: "Get the addresses of clients from a load balancer"},
+				},
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "acme", Usage: "order certificates from the CA with this directory `URL`, or use the private CA for all names: private", DefaultText: "Let's Encrypt"},
 					&cli.StringFlag{Name: "acme-root", Usage: "also trust the root certificate in this `FILE` for connections to the CA"},
@@ -56,11 +64,17 @@ func URLsCommand() *cli.Command {
 				Name: "renew", Usage: "order a new certificate for a host now", ArgsUsage: "HOST",
 				Description: "   Certificates are renewed automatically. Use this after you have fixed the reason why an order failed.\n" +
 					"   Let's Encrypt allows 5 failures an hour, and 5 certificates a week for the same name.",
+				Examples: []command.Example{{Args: "urls renew shop.example.com", Purpose: "Order the certificate again, after fixing its DNS record"}},
 				Action: connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.RenewCertificate(ctx, c.Args().First())
 				}),
 			},
-			{Name: "ca", Usage: "print the certificate of the private CA, for browsers and curl", Action: connect.WithClient(printPrivateCA)},
+			{
+				Name: "ca", Usage: "print the certificate of the private CA, for browsers and curl",
+				IsReadOnly: true,
+				Examples:   []command.Example{{Args: "urls ca > sites-ca.pem", Purpose: "Save the certificate, to import it into a browser"}},
+				Action:     connect.WithClient(printPrivateCA),
+			},
 		},
 	}
 }

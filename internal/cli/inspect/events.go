@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -22,11 +23,16 @@ import (
 )
 
 // EventsCommand returns the command events.
-func EventsCommand() *cli.Command {
-	return &cli.Command{
+func EventsCommand() *command.Command {
+	return &command.Command{
 		Name: "events", Usage: "list recent events of the cluster, such as starts, crashes and moves", ArgsUsage: "[PATH]",
+		Group: command.Troubleshoot, IsReadOnly: true, TakesShortNames: true,
 		Description: "   With a PATH, only the events of that child, supervisor or tree and of its children are listed.\n" +
 			"   With --json, each event is one line of JSON.",
+		Examples: []command.Example{
+			{Args: "events --follow", Purpose: "Watch starts, crashes and moves as they happen"},
+			{Args: "events shop --since 1h", Purpose: "See what happened to shop in the last hour"},
+		},
 		Flags: []cli.Flag{
 			flags.Follow("print new events as they happen"),
 			&cli.StringFlag{Name: "since", Usage: "list the events since this `TIME`, such as 10m, 2d, 15:04 or 2026-11-04T03:00:00Z (default: the latest 100 events)"},

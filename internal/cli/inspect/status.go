@@ -6,6 +6,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -15,11 +16,17 @@ import (
 )
 
 // StatusCommand returns the command status.
-func StatusCommand() *cli.Command {
-	return &cli.Command{
+func StatusCommand() *command.Command {
+	return &command.Command{
 		Name: "status", Usage: "show the problems, nodes and trees of the cluster", ArgsUsage: "[PATH]",
+		Group: command.Everyday, IsReadOnly: true, TakesShortNames: true,
 		Description: "   With PATH, it leaves out the other children and their problems, also for --check. It then exits with code 2\n" +
 			"   if it cannot look PATH up.",
+		Examples: []command.Example{
+			{Args: "status", Purpose: "Show the problems, nodes and trees of the cluster"},
+			{Args: "status shop", Purpose: "Show only the programs of shop, and their problems"},
+			{Args: "status --check", Purpose: "In a script: exit with code 1 if there is a critical problem or a warning"},
+		},
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "check", Usage: "print only the problems, and exit with code 1 if any is critical or a warning", DisableDefaultText: true},
 			flags.JSON(), flags.Stale(),
@@ -101,10 +108,12 @@ func checkStatus(c *cli.Context, cl *client.Client, path string) error {
 }
 
 // NodesCommand returns the command nodes.
-func NodesCommand() *cli.Command {
-	return &cli.Command{
+func NodesCommand() *command.Command {
+	return &command.Command{
 		Name: "nodes", Usage: "list the nodes with their status and role",
-		Flags: []cli.Flag{flags.JSON(), flags.Stale()}, Action: connect.WithClientOrLastKnown(showNodes),
+		Group: command.SetUpCluster, IsReadOnly: true, IsList: true,
+		Examples: []command.Example{{Args: "nodes", Purpose: "List the nodes and their state"}},
+		Flags:    []cli.Flag{flags.JSON(), flags.Stale()}, Action: connect.WithClientOrLastKnown(showNodes),
 	}
 }
 

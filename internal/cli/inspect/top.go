@@ -6,6 +6,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -15,10 +16,15 @@ import (
 )
 
 // TopCommand returns the command top.
-func TopCommand(sig *signals.Handler) *cli.Command {
-	return &cli.Command{
+func TopCommand(sig *signals.Handler) *command.Command {
+	return &command.Command{
 		Name: "top", Usage: "watch problems, programs and nodes live in the terminal",
+		Group:       command.Everyday,
 		Description: "   Press ? to list the keys, and q to quit. A single key press never changes anything in the cluster.",
+		Examples: []command.Example{
+			{Args: "top", Purpose: "Watch the cluster live"},
+			{Args: "top --once", Purpose: "Print one screen as text"},
+		},
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "readonly", Usage: "disable all actions that change the cluster", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "once", Usage: "print one screen and exit; works without a terminal", DisableDefaultText: true},

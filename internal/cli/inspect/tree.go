@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -21,10 +22,15 @@ import (
 )
 
 // TreeCommand returns the command tree.
-func TreeCommand() *cli.Command {
-	return &cli.Command{
+func TreeCommand() *command.Command {
+	return &command.Command{
 		Name: "tree", Usage: "show trees with their supervisors and workers", ArgsUsage: "[TREE]",
+		Group: command.Everyday, IsReadOnly: true, IsList: true, TakesShortNames: true,
 		Description: "   TREE may also be the path of a supervisor or a worker, to show only that part of its tree.",
+		Examples: []command.Example{
+			{Args: "tree shop", Purpose: "Show the programs of shop, their state and their nodes"},
+			{Args: "tree shop --file > shop.yaml", Purpose: "Save the tree file that is currently applied"},
+		},
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "file", Usage: "print the current tree file of TREE, in a form that apply accepts", DisableDefaultText: true},
 			flags.JSON(), flags.Stale(),

@@ -7,6 +7,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -18,10 +19,12 @@ import (
 const removedChildDecisions = 32
 
 // WhyCommand returns the command why.
-func WhyCommand() *cli.Command {
-	return &cli.Command{
+func WhyCommand() *command.Command {
+	return &command.Command{
 		Name: "why", Usage: "show why a child is in its current state: its recent starts, crashes and moves", ArgsUsage: "PATH",
-		Flags: []cli.Flag{flags.JSON(), flags.Stale()}, Action: connect.WithClientOrLastKnown(showWhy),
+		Group: command.Everyday, IsReadOnly: true, TakesShortNames: true,
+		Examples: []command.Example{{Args: "why shop/worker", Purpose: "Find out why shop/worker was restarted, or is not running"}},
+		Flags:    []cli.Flag{flags.JSON(), flags.Stale()}, Action: connect.WithClientOrLastKnown(showWhy),
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -44,12 +45,18 @@ const maxLogLines = 100_000
 const defaultLogTail = 100
 
 // Command returns the command logs.
-func Command() *cli.Command {
-	return &cli.Command{
+func Command() *command.Command {
+	return &command.Command{
 		Name: "logs", Usage: "print the output of programs, from any node of the cluster", ArgsUsage: "PATH...",
+		Group: command.Everyday, IsReadOnly: true, TakesShortNames: true,
 		Description: "   PATH is a child, a supervisor or a tree. The lines of several children are merged by time and\n   labelled with their path.\n" +
 			"   With --since, --run or --grep, all matching lines are printed unless you give -n.\n" +
 			"   Lines from nodes where a child ran earlier are included, and so are instances that are gone.\n   With -f, the earlier lines need --since or --grep.",
+		Completions: []command.Completion{{Flag: "stream", Words: []string{"both", "stderr", "stdout"}}},
+		Examples: []command.Example{
+			{Args: "logs shop/web --follow", Purpose: "Watch the output of all instances of shop/web"},
+			{Args: "logs shop --since 1h --grep error", Purpose: "Search the last hour of output of a whole tree"},
+		},
 		Flags: []cli.Flag{
 			flags.Follow("print new lines as they are written"),
 			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "print the last `N` lines of each child", DefaultText: "100 lines each of stdout and stderr"},

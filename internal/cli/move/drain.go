@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/progress"
@@ -26,13 +27,19 @@ import (
 )
 
 // DrainCommand returns the command drain.
-func DrainCommand() *cli.Command {
-	return &cli.Command{
+func DrainCommand() *command.Command {
+	return &command.Command{
 		Name: "drain", Usage: "move all children off a node for maintenance, and wait until they are ready elsewhere", ArgsUsage: "NODE",
+		Group: command.MaintainNodes,
 		Description: "   The instances of a child take turns, and each_node instances stop last. A child that fits on no\n" +
 			"   other node keeps running. The command then names it and exits with code 1.\n\n" +
 			"   The node's volumes move too, including unused volumes and those of stopped children. The command names\n" +
 			"   a volume that cannot move, and exits with code 1. Even --force does not stop a child with volumes.",
+		Examples: []command.Example{
+			{Args: "drain n2", Purpose: "Move all programs off n2 before maintenance"},
+			{Args: "drain n2 --dry-run", Purpose: "Preview which programs would move"},
+			{Args: "drain n2 --force", Purpose: "Also stop the programs that cannot move"},
+		},
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "force", Usage: "move all children at once, and stop those that fit on no other node", DisableDefaultText: true},
 			moveTimeoutFlag(),
@@ -42,9 +49,11 @@ func DrainCommand() *cli.Command {
 }
 
 // UndrainCommand returns the command undrain.
-func UndrainCommand() *cli.Command {
-	return &cli.Command{
+func UndrainCommand() *command.Command {
+	return &command.Command{
 		Name: "undrain", Usage: "allow children to run on a drained node again", ArgsUsage: "NODE",
+		Group:    command.MaintainNodes,
+		Examples: []command.Example{{Args: "undrain n2", Purpose: "Let n2 run programs again after maintenance"}},
 		Action: connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			return cl.Undrain(ctx, c.Args().First())
 		}),

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/datadir"
@@ -26,10 +27,11 @@ import (
 )
 
 // LeaveCommand returns the command leave.
-func LeaveCommand() *cli.Command {
-	return &cli.Command{
+func LeaveCommand() *command.Command {
+	return &command.Command{
 		Name: "leave", Usage: "remove a node from the cluster permanently",
 		ArgsUsage: "[NODE]",
+		Group:     command.MaintainNodes,
 		Description: "   All children of the node stop at once and move to other nodes, so drain it first. Children that fit on no\n" +
 			"   other node are named and stay down. Without NODE, the node on this machine leaves. A node that has\n" +
 			"   left can come back only as a new node, so use drain for temporary maintenance. The command asks for\n" +
@@ -37,6 +39,11 @@ func LeaveCommand() *cli.Command {
 			"   A node that has volumes cannot leave. Drain it, or name each volume with --lose. A child whose volume is\n" +
 			"   lost starts on another node with an empty volume. A running node cannot leave either while `status` lists\n" +
 			"   stranded copies on it, except with --stolen.",
+		Examples: []command.Example{
+			{Args: "leave n3", Purpose: "Remove n3 from the cluster"},
+			{Args: "leave n3 --stolen", Purpose: "Remove a compromised node, and replace the cluster's keys"},
+			{Args: "leave n3 --lose shop/pgdata", Purpose: "Remove a dead node, and give up the volume that it had"},
+		},
 		Flags: []cli.Flag{
 			flags.Yes(),
 			&cli.StringSliceFlag{Name: "lose", Usage: "give up the data in this `VOLUME` or backup of the node; may be repeated"},
@@ -193,9 +200,11 @@ func revokeStolenKeys(c *cli.Context, cl *client.Client) error {
 }
 
 // ForgetCommand returns the command forget.
-func ForgetCommand() *cli.Command {
-	return &cli.Command{
+func ForgetCommand() *command.Command {
+	return &command.Command{
 		Name: "forget", Usage: "remove nodes that have left the cluster from the node list", ArgsUsage: "NODE...",
+		Group:    command.MaintainNodes,
+		Examples: []command.Example{{Args: "forget n3", Purpose: "Stop listing n3 after it has left"}},
 		Action: connect.WithClient(func(c *cli.Context, cl *client.Client) error {
 			for _, node := range c.Args().Slice() {
 				done, err := cl.Forget(c.Context, node)

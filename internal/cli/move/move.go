@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/control"
@@ -20,16 +21,18 @@ import (
 )
 
 // Command returns the command move.
-func Command() *cli.Command {
-	return &cli.Command{
+func Command() *command.Command {
+	return &command.Command{
 		Name: "move", Usage: "move a child, or all children of a supervisor, to another node", ArgsUsage: "PATH",
+		Group: command.ManagePrograms,
 		Description: "   The child is stopped and then started on the other node. The command waits until it is ready there.\n" +
 			"   The instances of a child take turns.\n\n" +
 			"   Volumes are copied while the child still runs, and it stops only for the last pass. To cancel such a\n" +
 			"   move, run the command again with --to and the node where the volumes are. Other files that the program\n" +
 			"   has written stay on the old node. Children that share volumes move together.",
-		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, flags.Group(), moveTimeoutFlag(), flags.Yes()},
-		Action: connect.WithClient(moveChildren),
+		Examples: []command.Example{{Args: "move shop/worker --to n3", Purpose: "Move a program to the node n3"}},
+		Flags:    []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, flags.Group(), moveTimeoutFlag(), flags.Yes()},
+		Action:   connect.WithClient(moveChildren),
 	}
 }
 

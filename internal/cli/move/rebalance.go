@@ -9,21 +9,27 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
 )
 
 // RebalanceCommand returns the command rebalance.
-func RebalanceCommand() *cli.Command {
-	return &cli.Command{
+func RebalanceCommand() *command.Command {
+	return &command.Command{
 		Name: "rebalance", Usage: "spread instances that share a node over other nodes", ArgsUsage: "[PATH]",
+		Group: command.ManagePrograms,
 		Description: "   An instance moves if a healthy node with room has at least two fewer instances of the same child. The\n" +
 			"   instances of each child take turns, and the command waits until all are ready on their new nodes. Pinned\n" +
 			"   children and children with volumes never move. A child is left alone while it is being updated or an\n" +
 			"   instance is not ready. Without PATH, all trees are rebalanced.\n\n" +
 			"   Single workers, exclusive children and named instances are down while they move, so they need --all. The\n" +
 			"   command then also names the children that stay on a crowded node, and says why.",
+		Examples: []command.Example{
+			{Args: "rebalance", Purpose: "Spread instances again after a node has returned"},
+			{Args: "rebalance shop/web --dry-run", Purpose: "Preview which instances of shop/web would move"},
+		},
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "all", Usage: "also spread single workers, exclusive children and named instances; each stops first", DisableDefaultText: true},
 			&cli.DurationFlag{Name: "timeout", Value: await.TurnsTimeout, Usage: "wait at most this `DURATION` for the instances to move; 0 returns at once"},

@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -29,25 +30,38 @@ import (
 )
 
 // Command returns the command secret.
-func Command() *cli.Command {
-	return &cli.Command{
+func Command() *command.Command {
+	return &command.Command{
 		Name: "secret", Usage: "manage the encrypted passwords and keys that programs use",
-		Subcommands: []*cli.Command{
+		Group: command.ManagePrograms,
+		Subcommands: []*command.Command{
 			{
 				Name: "set", Usage: "create or change secrets; the programs that use them are restarted", ArgsUsage: "SECRET...",
 				Description: "   SECRET starts with the name of the tree whose programs may use it, such as shop/db. The value is\n   read from standard input, or asked for at a terminal. If it is a single line of text, the final\n" +
 					"   newline is removed. A program with on_secret receives that signal instead of a restart, unless it\n   has the secret in a variable. Use --dry-run to see first what would restart.\n\n" +
 					"   To set several secrets in one step, write each as SECRET=FILE, where FILE contains the value. Either\n" +
 					"   all are set or none, and a program that uses several of them restarts once. A value that is\n   unchanged restarts nothing.",
+				Examples: []command.Example{
+					{Args: "secret set shop/db", Purpose: "Type the value at a prompt"},
+					{Args: "secret set shop/tls-key < key.pem", Purpose: "Store a file as a secret"},
+					{Args: "secret set shop/db --wait < password", Purpose: "Wait until the programs run with the new value"},
+					{Args: "secret set shop/tls-key=key.pem shop/tls-cert=cert.pem", Purpose: "Change two secrets together, with one restart"},
+				},
 				Flags: []cli.Flag{
 					&cli.BoolFlag{Name: "dry-run", Usage: "only show which children would restart; no value is read", DisableDefaultText: true},
 					flags.Wait("wait until the programs have restarted and stay up; exit with code 1 if one fails"), flags.UpdateTimeout(), await.StableForFlag(),
 				},
 				Action: connect.WithClient(setSecrets),
 			},
-			{Name: "list", Usage: "list the secrets and the children that use them; values are never shown", Flags: []cli.Flag{flags.JSON()}, Action: connect.WithClient(listSecrets)},
+			{
+				Name: "list", Usage: "list the secrets and the children that use them; values are never shown",
+				IsReadOnly: true,
+				Examples:   []command.Example{{Args: "secret list", Purpose: "See which secrets exist, and which programs use them"}},
+				Flags:      []cli.Flag{flags.JSON()}, Action: connect.WithClient(listSecrets),
+			},
 			{
 				Name: "remove", Usage: "remove a secret that is no longer in use", ArgsUsage: "SECRET",
+				Examples: []command.Example{{Args: "secret remove shop/old-key", Purpose: "Remove a secret that is no longer used"}},
 				Action: connect.WithClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.RemoveSecret(ctx, c.Args().First())
 				}),

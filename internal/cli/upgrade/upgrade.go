@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/release"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -17,9 +18,10 @@ import (
 )
 
 // Command returns the command upgrade.
-func Command() *cli.Command {
-	return &cli.Command{
+func Command() *command.Command {
+	return &command.Command{
 		Name: "upgrade", Usage: "switch a running node to a new selfware version without restarting its programs",
+		Group: command.MaintainNodes,
 		Description: "   The node switches to the new binary in place. Its children are not restarted or signalled, and the node\n" +
 			"   is unavailable for a few hundred milliseconds. If the new binary does not start, or soon exits or hangs,\n" +
 			"   the node goes back to the previous binary.\n\n" +
@@ -28,6 +30,12 @@ func Command() *cli.Command {
 			"   upgraded with --hold, the cluster waits for --finish.\n\n" +
 			"   A running node can only switch to the next or the previous release. To skip a release, stop all nodes,\n" +
 			"   and start them with the new binary.",
+		Completions: []command.Completion{{Flag: "binary", Placeholder: "FILE"}},
+		Examples: []command.Example{
+			{Args: "upgrade", Purpose: "Switch the node on this machine to the newly installed binary"},
+			{Args: "upgrade --hold", Purpose: "Upgrade the node, and stay able to go back to the previous version"},
+			{Args: "upgrade --finish", Purpose: "After all nodes are upgraded, turn on the features of the new version"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "binary", Usage: "`PATH` of the new binary (default: the binary that runs this command)"},
 			&cli.BoolFlag{Name: "hold", Usage: "stay able to go back to the previous version until you run upgrade --finish", DisableDefaultText: true},

@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -36,18 +37,20 @@ const (
 	snapshotIDLength = 8
 )
 
-func backupsCommand() *cli.Command {
-	return &cli.Command{
+func backupsCommand() *command.Command {
+	return &command.Command{
 		Name: "backups", Usage: "list the backups of volumes, and their last runs", ArgsUsage: "[VOLUME]",
+		IsReadOnly: true, IsList: true,
 		Description: "   It lists the copies on the nodes and the snapshots in the repositories. `run-job CHILD/backup` makes a\n" +
 			"   backup now. The exit code is 1 if a repository cannot be read.",
-		Flags:  []cli.Flag{flags.JSON()},
-		Action: connect.WithClient(listBackups),
+		Examples: []command.Example{{Args: "volumes backups shop/pgdata", Purpose: "See the backups of a volume, and why the last one failed"}},
+		Flags:    []cli.Flag{flags.JSON()},
+		Action:   connect.WithClient(listBackups),
 	}
 }
 
-func restoreVolumeCommand() *cli.Command {
-	return &cli.Command{
+func restoreVolumeCommand() *command.Command {
+	return &command.Command{
 		Name: "restore", Usage: "replace the data of a volume by a backup", ArgsUsage: "VOLUME|BACKUP|PATH...",
 		Description: "   It says what will be lost and asks for confirmation. Then it stops the volume's children, restores all\n" +
 			"   volumes that were backed up at the same instant, and starts the children again. The backup and the\n" +
@@ -59,6 +62,11 @@ func restoreVolumeCommand() *cli.Command {
 			"   If the latest backup may be from a rehearsal, it lists the candidates, and you must name one.\n\n" +
 			"   With --lost-node, it restores the latest backups of all volumes that the children at or below each PATH have on\n" +
 			"   that node, such as those of a named pool. You can repeat the command after an interruption.",
+		Examples: []command.Example{
+			{Args: "volumes restore shop/pgdata", Purpose: "Use the latest backup, after the volume's node was lost"},
+			{Args: "volumes restore shop/pgdata --at 2h", Purpose: "Go back to before a mistake of two hours ago"},
+			{Args: "volumes restore shop/pgdata --into staging", Purpose: "Rehearse a restore in the tree staging, while shop keeps running"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "at", Usage: "take the last backup at or before this `TIME`, such as 2h, 15:04 or 2026-11-04T03:00:00Z"},
 			&cli.StringFlag{Name: "into", Usage: "restore into this other volume or tree (`NAME`), such as staging, and leave VOLUME as it is"},

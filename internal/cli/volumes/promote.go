@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -17,13 +18,16 @@ import (
 	"github.com/selfware/selfware/internal/cli/show"
 )
 
-func promoteVolumeCommand() *cli.Command {
-	return &cli.Command{
+func promoteVolumeCommand() *command.Command {
+	return &command.Command{
 		Name: "promote", Usage: "use a copy of a mirrored volume that may lack writes", ArgsUsage: "VOLUME",
 		Description: "   A standby takes over by itself if it is known to have every confirmed write. Otherwise the child waits.\n" +
 			"   This command lets it start on the copy that NODE has. It also promotes the other volumes of the child, and\n" +
 			"   of its group. The other node keeps its copy for a day if it has room. To go back to that copy, stop the\n" +
 			"   child and promote that node with --kept.",
+		Examples: []command.Example{
+			{Args: "volumes promote shop/pgdata --node n2 --lose-writes", Purpose: "Start a database on its standby, although that has fallen behind"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "node", Usage: "use the copy on this `NODE`"},
 			&cli.BoolFlag{Name: "lose-writes", Usage: "accept that the writes which this copy lacks are lost", DisableDefaultText: true},

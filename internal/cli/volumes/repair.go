@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -21,14 +22,15 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-func repairVolumeCommand() *cli.Command {
-	return &cli.Command{
+func repairVolumeCommand() *command.Command {
+	return &command.Command{
 		Name: "repair", Usage: "check and repair the file system of a mirrored volume", ArgsUsage: "VOLUME",
 		Description: "   The command stops the volume's children, saves a copy of its image if the home has room, runs e2fsck, and\n" +
 			"   starts the children again. If you interrupt it, the repair goes on, and the children start afterwards.\n" +
 			"   Without room for the copy, a person is asked first, and a script needs --yes.",
-		Flags:  []cli.Flag{flags.Yes()},
-		Action: connect.WithClient(repairVolume),
+		Examples: []command.Example{{Args: "volumes repair shop/pgdata", Purpose: "Repair a mirrored volume that has become read-only"}},
+		Flags:    []cli.Flag{flags.Yes()},
+		Action:   connect.WithClient(repairVolume),
 	}
 }
 

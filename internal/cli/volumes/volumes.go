@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/cli/await"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -30,14 +31,16 @@ import (
 )
 
 // Command returns the command volumes.
-func Command() *cli.Command {
-	return &cli.Command{
+func Command() *command.Command {
+	return &command.Command{
 		Name: "volumes", Usage: "list the volumes, or restore, import, export or remove the data of one",
+		Group: command.ManagePrograms, IsReadOnly: true, IsList: true,
 		Description: "   Without a command, it lists each volume with its node, its child, its backup and the progress of its move.\n" +
 			"   VOLUME is a name from that list, such as shop/pgdata.",
-		Flags:  []cli.Flag{flags.JSON()},
-		Action: connect.WithClient(listVolumes),
-		Subcommands: []*cli.Command{
+		Examples: []command.Example{{Args: "volumes", Purpose: "See where the volumes are, and which are unused"}},
+		Flags:    []cli.Flag{flags.JSON()},
+		Action:   connect.WithClient(listVolumes),
+		Subcommands: []*command.Command{
 			backupsCommand(),
 			restoreVolumeCommand(),
 			{
@@ -47,7 +50,8 @@ func Command() *cli.Command {
 					"   standard output. An existing FILE is replaced, but only when the export is complete.\n" +
 					"   The export fails after about 30 s without data, if the cluster has no leader or has lost the volume's node.\n\n" +
 					"   VOLUME can also be a backup that `volumes backups` lists, such as shop/pgdata@17. No child is affected then.",
-				Action: connect.WithClient(exportVolume),
+				Examples: []command.Example{{Args: "volumes export shop/pgdata pgdata.tar", Purpose: "Save the data of a database"}},
+				Action:   connect.WithClient(exportVolume),
 			},
 			{
 				Name: "import", Usage: "fill a volume from a tar archive, or all volumes of a tree from its Compose project", ArgsUsage: "VOLUME [FILE]",
@@ -58,6 +62,11 @@ func Command() *cli.Command {
 					"   Docker's volume. Run it on the project's machine, after `docker compose stop`, as a user who may read the\n" +
 					"   data. With --flat, or if the project has a compose.selfware.yaml, the volumes are those of `apply`. Otherwise\n" +
 					"   they are those of `import`.",
+				Examples: []command.Example{
+					{Args: "volumes import shop/pgdata pgdata.tar", Purpose: "Bring existing data, before the first apply"},
+					{Args: "volumes import shop --compose compose.yaml", Purpose: "Bring all data of a Compose project"},
+					{Args: "volumes import shop/pgdata pgdata.tar --replace --node n2", Purpose: "Use an archive on n2, after the volume's node was lost"},
+				},
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "compose", Usage: "copy the data of the project in this Compose `FILE`"},
 					&cli.BoolFlag{Name: "flat", Usage: "with --compose: convert the project as apply does", DisableDefaultText: true},
@@ -77,16 +86,18 @@ func Command() *cli.Command {
 					"   until you delete it, and `status` says where once the node is back.\n\n" +
 					"   For a snapshot, the command waits until its data has left the repository. Removing the last volume of a\n" +
 					"   removed named instance also erases that instance's logs.",
-				Flags:  []cli.Flag{flags.Yes()},
-				Action: connect.WithClient(removeVolume),
+				Examples: []command.Example{{Args: "volumes remove shop/old-data", Purpose: "Delete a volume that is no longer needed"}},
+				Flags:    []cli.Flag{flags.Yes()},
+				Action:   connect.WithClient(removeVolume),
 			},
 			{
 				Name: "accept", Usage: "use the older copy of a volume that its node has found", ArgsUsage: "VOLUME",
 				Description: "   If a disk or a machine was put back to a snapshot, the child waits instead of starting on older data.\n" +
 					"   This command lets it start. The changes since the snapshot are lost. It asks for confirmation only\n" +
 					"   in a terminal.",
-				Flags:  []cli.Flag{flags.Yes()},
-				Action: connect.WithClient(acceptVolume),
+				Examples: []command.Example{{Args: "volumes accept shop/pgdata", Purpose: "Start a database on the snapshot that its disk was put back to"}},
+				Flags:    []cli.Flag{flags.Yes()},
+				Action:   connect.WithClient(acceptVolume),
 			},
 			promoteVolumeCommand(),
 			repairVolumeCommand(),
@@ -95,7 +106,8 @@ func Command() *cli.Command {
 				Description: "   A node that has had a store creates no other by itself, because its disk may only be unmounted. Run\n" +
 					"   this on the node's machine after you have replaced that disk. The node may be running. Then import or\n" +
 					"   remove the volumes that were in the lost store.",
-				Action: allowNewStore,
+				Examples: []command.Example{{Args: "volumes create-store", Purpose: "Use a node again after its data disk was replaced"}},
+				Action:   allowNewStore,
 			},
 		},
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -22,11 +23,16 @@ import (
 )
 
 // ExplainCommand returns the command explain.
-func ExplainCommand() *cli.Command {
-	return &cli.Command{
+func ExplainCommand() *command.Command {
+	return &command.Command{
 		Name: "explain", Usage: "show the worst-case downtime of each child for each kind of failure, such as a lost node", ArgsUsage: "[PATH]",
+		Group: command.PlanForFailures, IsReadOnly: true, TakesShortNames: true,
 		Description: "   PATH is a child, a supervisor or a tree. Without a PATH, all trees are shown.\n" +
 			"   With --file, the tree is read from a file and no cluster is needed.",
+		Examples: []command.Example{
+			{Args: "explain shop/db", Purpose: "See how long shop/db is down after a crash or the loss of its node"},
+			{Args: "explain --file shop.yaml", Purpose: "Check a tree file before you apply it"},
+		},
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "file", Usage: "read the tree from this `FILE` instead of the cluster"},
 			&cli.StringFlag{Name: "profile", Value: string(gossip.DefaultProfile), Usage: "with --file: the timeout `PROFILE` to assume: patient, lan, cloud, fast or wan"},

@@ -4,6 +4,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/internal/cli/childpath"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
@@ -12,14 +13,16 @@ import (
 )
 
 // PolicyCommand returns the command policy.
-func PolicyCommand() *cli.Command {
-	return &cli.Command{
+func PolicyCommand() *command.Command {
+	return &command.Command{
 		Name: "policy", Usage: "check the restart policies of a tree file, without a cluster",
-		Subcommands: []*cli.Command{{
+		Group: command.PlanForFailures,
+		Subcommands: []*command.Command{{
 			Name: "explain", Usage: "show the restart schedule of a child in a crash loop, up to when its supervisor gives up", ArgsUsage: "FILE [PATH]",
 			Description: "   FILE is a tree file, or - for standard input. PATH selects a child, or all children of a supervisor.\n" +
 				"   The schedule comes from running the real supervisor code on a simulated clock.",
-			Flags: []cli.Flag{flags.JSON()}, Action: explainPolicy,
+			Examples: []command.Example{{Args: "policy explain shop.yaml shop/worker", Purpose: "See when shop/worker is restarted if it keeps crashing"}},
+			Flags:    []cli.Flag{flags.JSON()}, Action: explainPolicy,
 		}},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/dashboard"
 	"github.com/selfware/selfware/internal/cli/exit"
@@ -22,9 +23,10 @@ import (
 )
 
 // SimulateCommand returns the command simulate.
-func SimulateCommand() *cli.Command {
-	return &cli.Command{
+func SimulateCommand() *command.Command {
+	return &command.Command{
 		Name: "simulate", Usage: "test tree files against crashes and node failures in a simulated cluster", ArgsUsage: "FILE...",
+		Group: command.PlanForFailures,
 		Description: "   Runs the real supervision and placement code on a simulated clock. No program is started. Each\n   FILE is a tree file. A tree with the key after waits for other trees, as it does in a cluster.\n" +
 			"   The file for --faults lists what goes wrong, and when:\n\n" +
 			"       - {at: 10s, node: n2, down: 30s}\n" +
@@ -34,6 +36,11 @@ func SimulateCommand() *cli.Command {
 			"       - {at: 3m, drain: n3}\n" +
 			"       - {at: 4m, apply: new.yaml}\n\n" +
 			"   The last entry applies a new version of a tree. Its path is relative to the folder of the faults file.",
+		Completions: []command.Completion{{Flag: "delays", Words: []string{"typical", "worst"}}},
+		Examples: []command.Example{
+			{Args: "simulate shop.yaml --random 5", Purpose: "Simulate five random faults"},
+			{Args: "simulate shop.yaml --faults faults.yaml --nodes 5", Purpose: "Simulate your own list of faults on five nodes"},
+		},
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "nodes", Value: 3, Usage: "`NUMBER` of nodes: n1, n2 and so on"},
 			&cli.StringFlag{Name: "faults", Usage: "`FILE` that lists the faults to simulate"},
