@@ -15,10 +15,10 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/bounded"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/fileio"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/signals"
-	"github.com/selfware/selfware/internal/cli/uploads"
 	"github.com/selfware/selfware/internal/remote/clusterbackup"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/internal/storage/fileapi"
@@ -35,7 +35,7 @@ func saveWithFiles(c *cli.Context, cl *client.Client, sealed []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w; use the version of selfware-node that the cluster runs", err)
 	}
-	shown := &uploads.Progress{C: c}
+	shown := &console.UploadProgress{C: c}
 	defer shown.End()
 	var missing []clusterbackup.Folder
 	write := func(w io.Writer) (err error) {
@@ -178,14 +178,14 @@ func uploadSavedFiles(c *cli.Context, cl *client.Client, deliveries []upload.Del
 	if !replace && now.Cluster.ID != saved.ClusterID && len(now.Trees) > 0 {
 		return fmt.Errorf("cannot restore a backup of cluster %q: this is %q, and has trees; add --replace to stop and replace them", saved.ClusterID, now.Cluster.ID)
 	}
-	shown := &uploads.Progress{C: c}
+	shown := &console.UploadProgress{C: c}
 	defer shown.End()
 	result, err := upload.Deliver(c.Context, cl, deliveries, shown.Update, nil)
 	if err != nil {
 		return signals.ExplainInterrupt(c, fmt.Errorf("%v; nothing was restored", err), "nothing was restored", "run the command again to resume the upload")
 	}
 	fmt.Fprintf(c.App.Writer, "Uploaded the files of %s: %s had to be sent.\n", textutil.Count(len(deliveries), "tree", "trees"), textutil.Bytes(result.Sent))
-	uploads.WarnAboutFetches(c, result)
+	console.WarnAboutFetches(c, result)
 	return nil
 }
 

@@ -16,7 +16,6 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -146,7 +145,7 @@ type applyRequest struct {
 	message   string
 	stableFor time.Duration
 	deployed  deployedTrees
-	consent   *consent.Consent
+	consent   *console.Consent
 	// approve is called before the upload and again after it. It returns the tag that the tree must have, or "".
 	approve func(*upload.Deploy) (tag string, err error)
 	// beforeSearch, if set, is called after the upload, before the repositories of new volumes are asked for earlier backups.

@@ -18,7 +18,6 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -73,7 +72,7 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	if c.Bool("purge") {
 		return purgeTrees(c, cl, names)
 	}
-	user := consent.New(c, "Continue?")
+	user := console.NewConsent(c, "Continue?")
 	if err := confirmDelete(c, cl, user, names); err != nil {
 		return err
 	}
@@ -93,7 +92,7 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	return exits.ConfirmExits(c.Context, "the delete")
 }
 
-func submitDeleteAndPrint(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) error {
+func submitDeleteAndPrint(c *cli.Context, cl *client.Client, user *console.Consent, names []string) error {
 	done, err := submitDelete(c, cl, user, names)
 	if err == nil {
 		fmt.Fprintln(c.App.Writer, done.Message)
@@ -101,7 +100,7 @@ func submitDeleteAndPrint(c *cli.Context, cl *client.Client, user *consent.Conse
 	return err
 }
 
-func submitDelete(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) (apitype.Done, error) {
+func submitDelete(c *cli.Context, cl *client.Client, user *console.Consent, names []string) (apitype.Done, error) {
 	return user.Send(cl, func(cl *client.Client) (apitype.Done, error) {
 		if len(names) > 1 {
 			return noteNoneChanged(cl.DeleteAll(c.Context, names))
@@ -162,7 +161,7 @@ func listDeletedNames(t apitype.TreeStatus) risk.List {
 }
 
 // confirmDelete tells a person what will stop, and asks for confirmation. A script needs --yes only if names would be lost.
-func confirmDelete(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) error {
+func confirmDelete(c *cli.Context, cl *client.Client, user *console.Consent, names []string) error {
 	if c.Bool("yes") {
 		return nil
 	}

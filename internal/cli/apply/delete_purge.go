@@ -16,7 +16,6 @@ import (
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
@@ -67,7 +66,7 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 	}
 	printPurgeList(listOutput, names, existing, listed)
 	for _, r := range risks {
-		fmt.Fprintln(listOutput, consent.Format(r))
+		fmt.Fprintln(listOutput, console.FormatRisk(r))
 	}
 	volumes.WarnOfLostHomes(c, cl, listVolumeNames(listed)...)
 	if err := console.Confirm(c, "Continue?"); err != nil {
@@ -77,7 +76,7 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 	if err != nil {
 		return err
 	}
-	user := consent.New(c, "Continue?")
+	user := console.NewConsent(c, "Continue?")
 	user.Accept(risks)
 	if err := deleteUnlessGone(c, cl, user, existing); err != nil {
 		return err
@@ -103,7 +102,7 @@ func listVolumeNames(data []treeData) (names []string) {
 }
 
 // deleteUnlessGone deletes trees. An earlier delete of any of them may end at any moment, as while the user reads the list.
-func deleteUnlessGone(c *cli.Context, cl *client.Client, user *consent.Consent, names []string) error {
+func deleteUnlessGone(c *cli.Context, cl *client.Client, user *console.Consent, names []string) error {
 	for len(names) > 0 {
 		_, err := submitDelete(c, cl, user, names)
 		if err == nil || c.IsSet("if-match") {

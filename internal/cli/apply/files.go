@@ -10,10 +10,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
 	"github.com/selfware/selfware/internal/cli/treefile"
-	"github.com/selfware/selfware/internal/cli/uploads"
 	"github.com/selfware/selfware/internal/remote/upload"
 	"github.com/selfware/selfware/tree"
 )
@@ -25,7 +25,7 @@ func pullFlag() cli.Flag {
 }
 
 // prepareFiles reads the sources that tree files name, and prints their warnings.
-func prepareFiles(c *cli.Context, cl *client.Client, files []upload.File, shown *uploads.Progress) (*upload.Deploy, error) {
+func prepareFiles(c *cli.Context, cl *client.Client, files []upload.File, shown *console.UploadProgress) (*upload.Deploy, error) {
 	return upload.Prepare(c.Context, cl, files, upload.Options{
 		Pull:     c.Bool("pull"),
 		CacheDir: imageCacheDir(),
@@ -48,7 +48,7 @@ func imageCacheDir() string {
 // applyWithFiles brings the files of the trees to the nodes. Then it calls apply, perhaps several times, with the tag
 // that the tree must have and the texts to send.
 func (r applyRequest) applyWithFiles(c *cli.Context, cl *client.Client, apply func(cl *client.Client, tag string, texts []string) error) error {
-	shown := &uploads.Progress{C: c}
+	shown := &console.UploadProgress{C: c}
 	defer shown.End()
 	deploy, err := prepareFiles(c, cl, r.files, shown)
 	if err != nil {
@@ -82,7 +82,7 @@ func (r applyRequest) applyWithFiles(c *cli.Context, cl *client.Client, apply fu
 	if summary := deploy.Summary(result); summary != "" {
 		fmt.Fprintln(c.App.Writer, show.Clean(summary))
 	}
-	uploads.WarnAboutFetches(c, result)
+	console.WarnAboutFetches(c, result)
 	return nil
 }
 
@@ -110,7 +110,7 @@ func (p treePlan) describeUploads() []upload.Preview {
 
 // planWithFiles returns the plan of each tree file, with what would be uploaded for it. complete adds to each plan.
 func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File, complete func(*upload.Deploy, tree.Spec, *treePlan) error) (all []treePlan, err error) {
-	shown := &uploads.Progress{C: c}
+	shown := &console.UploadProgress{C: c}
 	defer shown.End()
 	deploy, err := prepareFiles(c, cl, files, shown)
 	if err != nil {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
@@ -29,7 +28,7 @@ type riskReview struct {
 	cl      *client.Client
 	files   []upload.File
 	project *composeDeploy // nil for tree files
-	consent *consent.Consent
+	consent *console.Consent
 	// accepted has the revisions against which the risks were accepted, in the order of files. It is nil until then.
 	accepted []tree.Spec
 	// tag is the tag that the tree must still have when the deploy is submitted, or "" for any.
@@ -37,8 +36,8 @@ type riskReview struct {
 }
 
 // askAbout prepares the review of an apply. names has the tree of each file.
-func (r *riskReview) askAbout(names []string) *consent.Consent {
-	r.consent = consent.New(r.c, "Deploy "+strings.Join(names, ", ")+" with these changes?")
+func (r *riskReview) askAbout(names []string) *console.Consent {
+	r.consent = console.NewConsent(r.c, "Deploy "+strings.Join(names, ", ")+" with these changes?")
 	r.consent.Label = func(tree string) string { return r.files[max(0, slices.Index(names, tree))].Path }
 	return r.consent
 }
@@ -221,7 +220,7 @@ func (r *riskReview) fetchPlans(deploy *upload.Deploy) ([]apitype.Plan, error) {
 
 func formatRisks(risks risk.List) (warnings []string) {
 	for _, r := range risks {
-		warnings = append(warnings, consent.Format(r))
+		warnings = append(warnings, console.FormatRisk(r))
 	}
 	return warnings
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/exit"
 	"github.com/selfware/selfware/internal/cli/flags"
@@ -99,7 +98,7 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 	if err != nil {
 		return err
 	}
-	done, err := consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) {
+	done, err := console.SendWithConsent(c, cl, func(cl *client.Client) (apitype.Done, error) {
 		if version > 0 {
 			return cl.RevertTo(c.Context, name, version)
 		}

@@ -21,7 +21,6 @@ import (
 	"github.com/selfware/selfware/internal/cli/connect"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
-	"github.com/selfware/selfware/internal/cli/lastoutput"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
@@ -320,7 +319,7 @@ func (a *awaitedChildren) reportChildren(headline string, children []apitype.Chi
 	if more := len(children) - most; more > 0 {
 		lines = append(lines, fmt.Sprintf("… and %d more", more))
 	}
-	lines = append(lines, lastoutput.Quote(run.path, run.lines)...)
+	lines = append(lines, show.QuoteLastOutput(run.path, run.lines)...)
 	lines = append(lines, "next:   `"+cmdline.Format("why", children[0].Path)+"` shows the details")
 	if first := children[0]; a.isEarlierFailure(first) {
 		lines = append(lines, fmt.Sprintf("note:   this is an earlier failure, and %s has not been tried since; `%s` tries it now",

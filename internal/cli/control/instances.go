@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
 )
@@ -59,7 +59,7 @@ func changeInstancesCommand(name, usage, waitUsage string, change instancesChang
 				paths = append(paths, pool+"/"+name)
 			}
 			return await.SendAndWait(c, paths, connect.WithClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
-				return consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) { return change(cl, ctx, pool, names...) })
+				return console.SendWithConsent(c, cl, func(cl *client.Client) (apitype.Done, error) { return change(cl, ctx, pool, names...) })
 			}))
 		},
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/signals"
@@ -40,7 +40,7 @@ func removeInstancesCommand() *command.Command {
 
 func purgeInstances(c *cli.Context, cl *client.Client) error {
 	pool, names := c.Args().First(), slices.Compact(slices.Sorted(slices.Values(c.Args().Tail())))
-	done, err := consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) { return cl.PurgeInstances(c.Context, pool, names...) })
+	done, err := console.SendWithConsent(c, cl, func(cl *client.Client) (apitype.Done, error) { return cl.PurgeInstances(c.Context, pool, names...) })
 	if err != nil {
 		return err
 	}

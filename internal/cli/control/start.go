@@ -11,7 +11,6 @@ import (
 	"github.com/selfware/selfware/internal/cli/await"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
 	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 )
@@ -115,5 +114,5 @@ func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.
 	if err != nil {
 		return apitype.Done{}, err
 	}
-	return consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) { return cl.Scale(ctx, c.Args().First(), size) })
+	return console.SendWithConsent(c, cl, func(cl *client.Client) (apitype.Done, error) { return cl.Scale(ctx, c.Args().First(), size) })
 }

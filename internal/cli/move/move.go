@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/control"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/signals"
@@ -65,7 +65,7 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	volumes.addLinkedChildren(m, trees)
-	done, err := consent.Send(c, cl, func(cl *client.Client) (apitype.Done, error) { return control.SendVerb(c.Context, c, cl, "move", path) })
+	done, err := console.SendWithConsent(c, cl, func(cl *client.Client) (apitype.Done, error) { return control.SendVerb(c.Context, c, cl, "move", path) })
 	if connect.IsRefused(err) && m.allRunOnDestination() && len(volumes.before) == volumes.countSettledOn(m.to) {
 		return fmt.Errorf("%s already runs on %s, so there is nothing to move", path, m.to)
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/textutil"
-	"github.com/selfware/selfware/internal/cli/lastoutput"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -120,7 +119,7 @@ func (t *settlingTree) timeoutError(headline string) error {
 	lines := []string{headline + ":" + Unsettled(t.tree)}
 	if i := slices.IndexFunc(t.tree.Children, isStartingWorker); i >= 0 {
 		ch := t.tree.Children[i]
-		lines = append(lines, lastoutput.Quote(ch.Path, t.LastLines(ch.Path, ch.Node))...)
+		lines = append(lines, QuoteLastOutput(ch.Path, t.LastLines(ch.Path, ch.Node))...)
 	}
 	return joinLines(append(lines, t.formatResult(result))...)
 }
@@ -140,7 +139,7 @@ func (t *settlingTree) failureReport(f childFailure, result, next string) error 
 	if f.cause != "" {
 		lines = append(lines, "cause:  "+Clean(f.cause))
 	}
-	output := lastoutput.Quote(f.path, t.outputOf(f))
+	output := QuoteLastOutput(f.path, t.outputOf(f))
 	lines = slices.Concat(lines, output, []string{t.formatResult(result)})
 	if len(output) == 0 {
 		return joinLines(append(lines, "next:   `"+cmdline.Format("why", f.path)+"` shows what happened", "then:   "+next)...)

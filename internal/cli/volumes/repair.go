@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/internal/cli/command"
 	"github.com/selfware/selfware/internal/cli/connect"
-	"github.com/selfware/selfware/internal/cli/consent"
+	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/flags"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
@@ -43,7 +43,7 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 	if err != nil {
 		return err
 	}
-	asker := consent.New(c, "Repair it anyway?")
+	asker := console.NewConsent(c, "Repair it anyway?")
 	if err := confirmRepair(c, cl, asker, name); err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 }
 
 // confirmRepair asks for confirmation before any child stops, unless the home has room to save the volume's image.
-func confirmRepair(c *cli.Context, cl *client.Client, asker *consent.Consent, name string) error {
+func confirmRepair(c *cli.Context, cl *client.Client, asker *console.Consent, name string) error {
 	err := cl.CheckRepair(c.Context, name)
 	p, isAnswer := errors.AsType[*apitype.Problem](err)
 	if err == nil || c.Context.Err() != nil || isAnswer && p.Code == apitype.CodeForbidden {

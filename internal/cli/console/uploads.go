@@ -1,4 +1,4 @@
-package uploads
+package console
 
 import (
 	"context"
@@ -7,24 +7,23 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/progress"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/remote/upload"
 )
 
-// Progress shows the progress of a transfer of files, but only on a terminal: a log gets the summary.
-type Progress struct {
+// UploadProgress shows the progress of a transfer of files, but only on a terminal: a log gets the summary.
+type UploadProgress struct {
 	C    *cli.Context
 	line *progress.Wait // nil until there is something to show
 }
 
 // Update shows what the transfer is waiting for.
-func (p *Progress) Update(waitingFor string) {
+func (p *UploadProgress) Update(waitingFor string) {
 	switch {
 	case p.line != nil:
 		p.line.For(waitingFor)
-	case console.IsTerminal(os.Stderr):
+	case IsTerminal(os.Stderr):
 		p.line = progress.Begin(p.C.Context, waitingFor)
 	default:
 		p.line = progress.Begin(context.Background(), waitingFor) // this context has no display
@@ -32,7 +31,7 @@ func (p *Progress) Update(waitingFor string) {
 }
 
 // End removes the line of progress.
-func (p *Progress) End() {
+func (p *UploadProgress) End() {
 	if p.line != nil {
 		p.line.End()
 		p.line = nil

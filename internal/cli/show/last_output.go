@@ -1,4 +1,4 @@
-package lastoutput
+package show
 
 import (
 	"slices"
@@ -12,9 +12,9 @@ import (
 // maxQuotedLines is how many lines of the output a quote usually has.
 const maxQuotedLines = 5
 
-// Quote returns a heading and the most useful lines of a program's output without their colors, or
-// nothing if there is no output.
-func Quote(path string, output []string) (quoted []string) {
+// QuoteLastOutput returns a heading and the most useful lines of a program's output without their colors or control
+// characters, or nothing if there is no output.
+func QuoteLastOutput(path string, output []string) (quoted []string) {
 	output = slices.Clone(output)
 	for i, line := range output {
 		output[i] = colors.Remove(line)

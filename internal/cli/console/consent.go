@@ -1,4 +1,4 @@
-package consent
+package console
 
 import (
 	"errors"
@@ -9,14 +9,16 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/cli/console"
 	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/view"
 )
 
-// maxAttempts limits how often a change is sent while its risks keep changing.
-const maxAttempts = 5
+// This file asks the user about the risks of a command, and confirms them to the leader. A person is asked, a script needs --yes,
+// and --safe refuses. Each risk is shown once, whether the command has found it beforehand or the leader has refused the request for it.
+
+// maxConsentAttempts limits how often a change is sent while its risks keep changing.
+const maxConsentAttempts = 5
 
 // Consent remembers the risks that the user of one command has accepted.
 type Consent struct {
@@ -31,8 +33,8 @@ type Consent struct {
 	confirmed []view.Risk
 }
 
-// New returns a Consent that asks a person this question.
-func New(c *cli.Context, question string) *Consent { return &Consent{c: c, question: question} }
+// NewConsent returns a Consent that asks a person this question.
+func NewConsent(c *cli.Context, question string) *Consent { return &Consent{c: c, question: question} }
 
 // Ask prints the risks that have not been accepted yet. It returns an error unless the command may go on.
 func (s *Consent) Ask(risks risk.List) error {
@@ -42,14 +44,14 @@ func (s *Consent) Ask(risks risk.List) error {
 		if s.Label != nil {
 			label = s.Label(r.Tree) + ": "
 		}
-		fmt.Fprintln(s.c.App.ErrWriter, label+Format(r))
+		fmt.Fprintln(s.c.App.ErrWriter, label+FormatRisk(r))
 	}
 	switch {
 	case len(risks) == 0:
 	case s.c.Bool("safe"):
 		return errors.New("--safe refuses the changes above, so nothing was applied; if you mean them, deploy once with --yes instead of --safe")
-	case console.ShouldPrompt(s.c):
-		if err := console.Confirm(s.c, s.question); err != nil {
+	case ShouldPrompt(s.c):
+		if err := Confirm(s.c, s.question); err != nil {
 			return err
 		}
 	case s.c.Bool("yes") || len(risks.KeepHarmful()) == 0:
@@ -73,7 +75,7 @@ func (s *Consent) Send(cl *client.Client, change func(*client.Client) (apitype.D
 		switch {
 		case !needsConfirmation:
 			return done, err
-		case attempt == maxAttempts:
+		case attempt == maxConsentAttempts:
 			return done, errors.New("the risks of this change keep changing, so nothing was changed; try again")
 		}
 		if err := s.Ask(refusal.Risks); err != nil {
@@ -83,10 +85,10 @@ func (s *Consent) Send(cl *client.Client, change func(*client.Client) (apitype.D
 	}
 }
 
-// Send is Consent.Send for a command that knows no risks beforehand.
-func Send(c *cli.Context, cl *client.Client, change func(*client.Client) (apitype.Done, error)) (apitype.Done, error) {
-	return New(c, "Continue?").Send(cl, change)
+// SendWithConsent is Consent.Send for a command that knows no risks beforehand.
+func SendWithConsent(c *cli.Context, cl *client.Client, change func(*client.Client) (apitype.Done, error)) (apitype.Done, error) {
+	return NewConsent(c, "Continue?").Send(cl, change)
 }
 
-// Format returns the line for a risk.
-func Format(r view.Risk) string { return "warning: " + show.Clean(r.String()) }
+// FormatRisk returns the line for a risk.
+func FormatRisk(r view.Risk) string { return "warning: " + show.Clean(r.String()) }
