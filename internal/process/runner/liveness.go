@@ -127,7 +127,7 @@ const maxHealthReason = 512
 // whyUnready returns why p is not ready, or "". It derives that from the cause of a stop, which the notes of all versions
 // have, so the result is the same after an upgrade. Under mu.
 func (p *proc) whyUnready() string {
-	reason := p.health.unready
+	reason := p.health.notReady
 	switch found := p.stop.unhealthy; {
 	case found.IsHealthy():
 	case found.Reason == triggerReason || !p.main.missingSince.IsZero():
@@ -147,7 +147,7 @@ func (r *Runner) emitUnhealthy(p *proc) {
 func (p *proc) fillHealthStatus(to *Process) {
 	to.NotReady = p.whyUnready()
 	to.ReadyUntil = p.health.readyUntil
-	to.NotEnforced = p.health.unenforced
+	to.NotEnforced = p.health.notEnforced
 	to.StartupFailure = p.health.startupFailure
 	isChecked := p.hasReached(phaseStarted) && p.health.checks != nil && p.health.checks.Liveness != nil
 	if !isChecked && p.stop.unhealthy.IsHealthy() {

@@ -65,7 +65,7 @@ func (p *proc) encodeNote() []byte {
 		Failure:    p.end.failure,
 		Main:       p.main.mainNote,
 		Pause:      p.health.pause,
-		Unenforced: p.health.unenforced,
+		Unenforced: p.health.notEnforced,
 		Log:        p.currentLogConfig(),
 		Secret:     p.secrets.hasFolder,
 		Folders:    folderNote{p.folders.files, p.folders.volumes},
@@ -75,8 +75,8 @@ func (p *proc) encodeNote() []byte {
 		n.PostponedAt = p.stop.postponedAt
 	}
 	p.notify.addToNote(&n)
-	if p.hasReached(phaseUp) && p.health.unready != "" {
-		n.Unready, n.UnreadyAt = sanitizeText(p.health.unready, maxHealthReason), BootTime()-time.Since(p.health.readyUntil)
+	if p.hasReached(phaseUp) && p.health.notReady != "" {
+		n.Unready, n.UnreadyAt = sanitizeText(p.health.notReady, maxHealthReason), BootTime()-time.Since(p.health.readyUntil)
 	}
 	if !p.stop.requested {
 		n.Probe = p.health.checks
@@ -114,16 +114,16 @@ func (p *proc) restoreFromNote(n note) {
 	p.folders = folderState{files: n.Folders.Files, volumes: n.Folders.Volumes, checked: true}
 	p.start.minUptime = n.MinUp
 	p.health.checks = n.Probe
-	p.health.unenforced = n.Unenforced
+	p.health.notEnforced = n.Unenforced
 	switch {
 	case n.Up:
 		p.setPhase(phaseUp)
 		if n.Unready != "" && n.Probe != nil { // without its check, the child could never be ready again
-			p.health.unready, p.health.readyUntil = n.Unready, time.Now().Add(n.UnreadyAt-BootTime())
+			p.health.notReady, p.health.readyUntil = n.Unready, time.Now().Add(n.UnreadyAt-BootTime())
 		}
 	case n.Started:
 		p.setPhase(phaseStarted)
-		p.health.unready = notCheckedYet
+		p.health.notReady = notCheckedYet
 	}
 	p.notify.restoreFromNote(n)
 	p.stop.signal = n.StopSig

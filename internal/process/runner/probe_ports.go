@@ -121,5 +121,5 @@ func (r *Runner) Serves(key string) bool {
 
 // isServing reports whether p is up and ready, and not about to end. Under mu.
 func (p *proc) isServing() bool {
-	return p.hasReached(phaseUp) && p.health.unready == "" && !p.stop.requested && !p.notify.leaving
+	return p.hasReached(phaseUp) && p.health.notReady == "" && !p.stop.requested && !p.notify.leaving
 }

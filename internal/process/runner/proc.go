@@ -185,10 +185,10 @@ type healthState struct {
 	checks         *Spec               // what the startup, readiness and liveness checks need; nil if none is left
 	cancelChecks   func()              // nil if no check was started
 	liveness       health.HealthStatus // the last result of the liveness check
-	unready        string              // why the proc is not ready; "" if it is ready
+	notReady       string              // why the proc is not ready; "" if it is ready
 	readyUntil     time.Time           // when it stopped being ready; zero if it is ready or has never been ready
 	startupFailure string              // see Process.StartupFailure
-	unenforced     string              // which of its Resources are not enforced, and why
+	notEnforced    string              // which of its Resources are not enforced, and why
 	pause          pauseState          // while it lasts, no check ends the proc
 }
 

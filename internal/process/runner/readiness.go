@@ -67,10 +67,10 @@ func (r *Runner) hasBeenUp(p *proc) bool {
 func (r *Runner) setReadiness(p *proc, unreadyReason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.isStoppingOrEnded() || p.end.failure != "" || p.hasReached(phaseUp) && unreadyReason == p.health.unready {
+	if p.isStoppingOrEnded() || p.end.failure != "" || p.hasReached(phaseUp) && unreadyReason == p.health.notReady {
 		return
 	}
-	changed := (unreadyReason == "") != (p.health.unready == "")
+	changed := (unreadyReason == "") != (p.health.notReady == "")
 	if changed {
 		r.log.Info("readiness of a child has changed", "key", p.key, "pid", p.pid, "not_ready", unreadyReason)
 		p.health.readyUntil = time.Time{}
@@ -78,7 +78,7 @@ func (r *Runner) setReadiness(p *proc, unreadyReason string) {
 			p.health.readyUntil = time.Now()
 		}
 	}
-	p.health.unready = unreadyReason
+	p.health.notReady = unreadyReason
 	switch {
 	case !changed:
 	case p.hasReached(phaseUp):

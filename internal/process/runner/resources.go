@@ -49,7 +49,7 @@ func (r *Runner) recordUnenforcedLimits(p *proc, why string) {
 	if why == "" || p.isProbeOrHook() {
 		return
 	}
-	p.health.unenforced = why
+	p.health.notEnforced = why
 	r.saveNote(p)
 	r.log.Warn("limits of a child are not enforced", "path", p.name, "why", why)
 }

@@ -55,7 +55,7 @@ func (r *Runner) completeStart(p *proc) {
 	r.renewSecrets(p)
 	p.health.stopChecks()
 	if p.health.checks != nil && p.health.checks.Readiness != nil {
-		p.health.unready = notCheckedYet
+		p.health.notReady = notCheckedYet
 	} else {
 		p.setPhase(phaseUp)
 	}
