@@ -54,6 +54,7 @@ var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"Readiness":       {cleared, cleared},
 	"Liveness":        {cleared, cleared},
 	"Paused":          {inherited, cleared},
+	"IsWake":          {inherited, cleared}, // the client also waits for the start hooks
 	"ProxyPorts":      {inherited, cleared}, // only network checks use it
 	"Hooks":           {cleared, cleared},
 	"privilegedFor":   {cleared, cleared}, // only a privileged hook has it
