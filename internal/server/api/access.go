@@ -68,7 +68,7 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[apitype.Gran
 	if err := s.checkFirstKeys(); err != nil {
 		return nil, err
 	}
-	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.Grants, error) {
+	return s.answerRead(ctx, *in, func(p *stateReader) (apitype.Grants, error) {
 		a := p.v.Access()
 		all := apitype.Grants{Closed: true, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []apitype.GrantStatus{}}
 		for _, g := range a.Grants {
@@ -86,12 +86,6 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[apitype.Gran
 		}
 		return all, nil
 	})
-}
-
-func (s *Server) lastKnownClusterTime() (now time.Duration) {
-	s.cluster.Machine().View(func(v fsm.View) { now = v.Clock() })
-	now = max(now, s.cluster.Now())
-	return now
 }
 
 // parseExpiry returns the cluster time at which the duration from now is over, or 0 if the duration is
@@ -201,7 +195,7 @@ func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[apity
 		return access.Same(g.Hash, hash) || access.Same(g.Invitation, invitation) && now < g.Invited && !g.Ended(now)
 	})
 	if i < 0 { // refuse before submitting, so that unauthenticated clients cannot fill the log
-		if p := s.countWrongCredential(caller, access.Rights{}, access.ErrUnknown); p != nil {
+		if p := s.admission.countWrongCredential(caller, access.Rights{}, access.ErrUnknown); p != nil {
 			return nil, p
 		}
 		return nil, refuseLoginToken(a.Grants, invitation)
@@ -234,10 +228,10 @@ func (s *Server) getRights(ctx context.Context, _ *struct{}) (*rightsAnswer, err
 	if err := s.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	rights, err := s.rightsFromState(ctx, s.cluster.Machine())
+	rights, err := s.admission.rightsFromState(ctx, s.cluster.Machine())
 	if err != nil {
 		rights = access.Rights{}
 	}
-	grant, _ := json.Marshal(s.findCallerGrant(callerOf(ctx))) // a plain struct
+	grant, _ := json.Marshal(s.admission.findCallerGrant(callerOf(ctx))) // a plain struct
 	return &rightsAnswer{Index: s.replicaIndex(), Grant: string(grant), Body: rights}, nil
 }

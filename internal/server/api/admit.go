@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"net/http"
@@ -24,40 +25,73 @@ import (
 // maxRightsQueries is how many new requests may ask the leader for their rights at once. Others wait.
 const maxRightsQueries = 32
 
+// admission decides who may send a request (rights.go, grant_advice.go), and how much of the node it may take (shares.go).
+type admission struct {
+	localState
+	router     router
+	otherNodes *otherNodes // to ask the leader for rights
+	holdFor    time.Duration
+	isWorker   bool
+	socket     string
+	log        *slog.Logger
+	stopping   context.Context
+
+	// Requests of clients and of nodes have separate limits: a node that is full of requests
+	// waiting for a leader must still be able to become the leader.
+	fromClients, fromNodes shares
+	fromRoot               *share        // root on this machine; other administrators may come from anywhere
+	rightsQueries          chan struct{} // see maxRightsQueries
+	recency                replicaRecency
+	failures               failureLimiter
+	usedGrants             chan string // names of grants whose use is still to be recorded
+}
+
+// newAdmission returns the admission for the routes of a router. Streams and waiting requests end when stopping is canceled.
+func newAdmission(stopping context.Context, state localState, routes router, others *otherNodes, cfg Config) *admission {
+	return &admission{
+		localState: state, router: routes, otherNodes: others,
+		holdFor: cfg.HoldFor, isWorker: cfg.Worker, socket: cfg.Socket, log: cfg.Logger, stopping: stopping,
+		fromClients: newShares(cfg.MaxStreams), fromNodes: newShares(cfg.MaxStreams), fromRoot: newAdminShare(cfg.MaxStreams),
+		rightsQueries: make(chan struct{}, maxRightsQueries),
+		recency:       replicaRecency{started: time.Now(), comparing: make(chan struct{}, 1)},
+		usedGrants:    make(chan string, 16),
+	}
+}
+
 // admitRequest returns the capacity share that serves a request. If the caller may not use the route, it
 // writes the refusal and returns nil.
-func (s *Server) admitRequest(w http.ResponseWriter, r *http.Request, from shares) *share {
-	need, hasRoute := s.router.ruleFor(r)
+func (a *admission) admitRequest(w http.ResponseWriter, r *http.Request, from shares) *share {
+	need, hasRoute := a.router.ruleFor(r)
 	if !hasRoute {
-		s.refuseUnadmitted(w, r, noSuchRoute(r))
+		a.refuseUnadmitted(w, r, noSuchRoute(r))
 		return nil
 	}
-	rights, err := s.rightsOnArrival(r, need, !need.acceptsStale(r))
+	rights, err := a.rightsOnArrival(r, need, !need.acceptsStale(r))
 	if need.role == access.None {
-		return s.shareFor(r, from, rights, err)
+		return a.shareFor(r, from, rights, err)
 	}
-	p := s.checkRights(r, need, rights, err)
+	p := a.checkRights(r, need, rights, err)
 	if p == nil && need.wholeCluster && rights.Tree != "" {
 		p = wholeClusterRefusal()
 	}
 	switch {
 	case p == nil:
-		return s.shareFor(r, from, rights, nil)
+		return a.shareFor(r, from, rights, nil)
 	case p.Code == apitype.CodeNoLeader && r.URL.Path == string(metrics.NodePage) && r.URL.RawQuery == "":
-		s.answerUnadmitted(w, r, s.leaderOnlyMetrics(r))
+		a.answerUnadmitted(w, r, a.leaderOnlyMetrics(r))
 	default:
-		s.refuseUnadmitted(w, r, p)
+		a.refuseUnadmitted(w, r, p)
 	}
 	return nil
 }
 
 // shareFor chooses the capacity share for a request. rights and err are the results of rightsOnArrival.
-func (s *Server) shareFor(r *http.Request, from shares, rights access.Rights, err error) *share {
+func (a *admission) shareFor(r *http.Request, from shares, rights access.Rights, err error) *share {
 	switch {
 	case err != nil:
 		return from.anonymous
 	case isLocalRoot(callerOf(r.Context())) && !isForwarded(r):
-		return s.capacity.fromRoot
+		return a.fromRoot
 	}
 	return from.forRights(rights)
 }
@@ -73,45 +107,45 @@ func isForwarded(r *http.Request) bool {
 // rightsOnArrival returns the rights of a caller before its request is served or forwarded. The local replica
 // can admit a request for the leader, but only the leader can refuse it, because the replica may lack a new
 // grant. If wait is true and there is no leader, it waits for one.
-func (s *Server) rightsOnArrival(r *http.Request, need routeRule, wait bool) (access.Rights, error) {
+func (a *admission) rightsOnArrival(r *http.Request, need routeRule, wait bool) (access.Rights, error) {
 	ctx, c := r.Context(), callerOf(r.Context())
-	lacksGrants := !s.hasReplica()
+	lacksGrants := !a.hasReplica()
 	answeredHere := need.kind == local || need.kind == tunnel
 	switch {
 	case isLocalRoot(c):
 		return access.Rights{Role: access.Admin, Name: c.Account}, nil
 	case need.role == access.None:
-		return s.locallyKnownRights(ctx, lacksGrants)
+		return a.locallyKnownRights(ctx, lacksGrants)
 	case isForwarded(r), !lacksGrants && (answeredHere || need.acceptsStale(r)):
-		return s.callerRights(r, need)
+		return a.callerRights(r, need)
 	case lacksGrants && answeredHere && !isRemote(c):
 		return access.Of(nil, c, 0)
 	}
-	rights, err := s.locallyKnownRights(ctx, lacksGrants)
+	rights, err := a.locallyKnownRights(ctx, lacksGrants)
 	enough := err == nil && rights.Role >= need.role && (rights.Tree == "" || !need.wholeCluster)
 	if enough {
 		return rights, nil
 	}
-	return s.waitForRights(ctx, wait)
+	return a.waitForRights(ctx, wait)
 }
 
 // locallyKnownRights returns the rights of a caller as far as this node knows them without asking the leader.
-func (s *Server) locallyKnownRights(ctx context.Context, lacksGrants bool) (access.Rights, error) {
+func (a *admission) locallyKnownRights(ctx context.Context, lacksGrants bool) (access.Rights, error) {
 	if lacksGrants {
 		return access.Of(nil, callerOf(ctx), 0)
 	}
-	rights, _, err := s.lookUpRights(ctx, s.cluster.Machine())
+	rights, _, err := a.lookUpRights(ctx, a.cluster.Machine())
 	return rights, err
 }
 
 // waitForRights asks the leader for the rights of a caller. If wait is true, it retries for up to
 // Config.HoldFor.
-func (s *Server) waitForRights(ctx context.Context, wait bool) (access.Rights, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.HoldFor)
+func (a *admission) waitForRights(ctx context.Context, wait bool) (access.Rights, error) {
+	ctx, cancel := context.WithTimeout(ctx, a.holdFor)
 	defer cancel()
-	defer context.AfterFunc(s.stopping, cancel)()
+	defer context.AfterFunc(a.stopping, cancel)()
 	for pause := minRetryDelay; ctx.Err() == nil; pause = min(2*pause, maxRetryDelay) {
-		rights, err := s.queryRights(ctx)
+		rights, err := a.queryRights(ctx)
 		switch {
 		case err == nil, errors.Is(err, access.ErrUnknown), errors.Is(err, access.ErrClear), errors.Is(err, errLeaderBusy):
 			return rights, err
@@ -123,46 +157,46 @@ func (s *Server) waitForRights(ctx context.Context, wait bool) (access.Rights, e
 		case <-ctx.Done():
 		}
 	}
-	if s.stopping.Err() != nil {
+	if a.stopping.Err() != nil {
 		return access.Rights{}, noLeaderProblem("this node is stopping: ask another node")
 	}
 	metrics.LimitLeaderWait.Reached()
-	return access.Rights{}, noLeaderProblem(fmt.Sprintf("the cluster has no leader at the moment, or this node cannot reach it (waited %v)", s.cfg.HoldFor))
+	return access.Rights{}, noLeaderProblem(fmt.Sprintf("the cluster has no leader at the moment, or this node cannot reach it (waited %v)", a.holdFor))
 }
 
 // queryRights calls rightsFromLeader, for at most maxRightsQueries callers at once.
-func (s *Server) queryRights(ctx context.Context) (access.Rights, error) {
-	release, err := acquireSlot(ctx, s.capacity.rightsQueries)
+func (a *admission) queryRights(ctx context.Context) (access.Rights, error) {
+	release, err := acquireSlot(ctx, a.rightsQueries)
 	if err != nil {
 		return access.Rights{}, err
 	}
 	defer release()
-	return s.rightsFromLeader(ctx)
+	return a.rightsFromLeader(ctx)
 }
 
 // leaderOnlyMetrics returns a metrics page that only says whether a leader is known. It is for a caller
 // whose rights cannot be checked without a leader. The alert about a missing leader needs this series,
 // and /v1/health gives the same information to everyone.
-func (s *Server) leaderOnlyMetrics(r *http.Request) *bufferedAnswer {
-	leader, _ := s.cluster.Leader()
+func (a *admission) leaderOnlyMetrics(r *http.Request) *bufferedAnswer {
+	leader, _ := a.cluster.Leader()
 	scraped := Scraped{Accept: r.Header.Get("Accept")}
 	page := scraped.renderPage(func(w *metrics.Writer) { w.Flag(metrics.LeaderKnown, leader != "") })
 	return &bufferedAnswer{status: http.StatusOK, header: http.Header{"Content-Type": {page.ContentType}}, body: page.Body}
 }
 
 // refuseUnadmitted answers a request that was not admitted with a problem.
-func (s *Server) refuseUnadmitted(w http.ResponseWriter, r *http.Request, p *apitype.Problem) {
+func (a *admission) refuseUnadmitted(w http.ResponseWriter, r *http.Request, p *apitype.Problem) {
 	answer := &bufferedAnswer{header: make(http.Header)}
 	writeProblem(answer, p)
-	s.answerUnadmitted(w, r, answer)
+	a.answerUnadmitted(w, r, answer)
 }
 
 // answerUnadmitted answers a request whose body has not been read. It does not wait for the body before it answers.
 // Afterwards it discards the body for a short time, because a client that is still sending would otherwise
 // get a broken connection instead of the answer.
-func (s *Server) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer *bufferedAnswer) {
+func (a *admission) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer *bufferedAnswer) {
 	maps.Copy(w.Header(), answer.header)
-	s.setCommonHeaders(w.Header())
+	a.setCommonHeaders(w.Header())
 	w.Header().Set("Content-Length", strconv.Itoa(len(answer.body)))
 	rc := http.NewResponseController(w)
 	_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout))

@@ -88,7 +88,7 @@ func findRestore(v fsm.View, id uint64, volume string) (fsm.Restore, error) {
 }
 
 func (s *Server) getVolumeRestore(ctx context.Context, in *volumeRestoreInput) (*answer[apitype.VolumeRestore], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.VolumeRestore, error) {
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.VolumeRestore, error) {
 		r, err := findRestore(p.v, in.ID, in.Volume)
 		if err != nil {
 			return apitype.VolumeRestore{}, err

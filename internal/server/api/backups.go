@@ -44,7 +44,7 @@ type backupInput struct {
 func (s *Server) getBackups(ctx context.Context, in *backupsInput) (*answer[apitype.Backups], error) {
 	reports := s.shipping.Reports()
 	var sets []fsm.BackupSet
-	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Backups, error) {
+	a, err := s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.Backups, error) {
 		list := apitype.Backups{Backups: []apitype.Backup{}, Jobs: []apitype.BackupJob{}}
 		for _, c := range p.v.BackupCopies() {
 			if in.includes(c.Volume) {

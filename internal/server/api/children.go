@@ -28,8 +28,8 @@ func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[ap
 		return nil, err
 	}
 	l := childList{q: in.ChildQuery, words: strings.Fields(strings.ToLower(in.Filter)), usage: pageSource{s}.Usage(ctx, true)}
-	l.worst = worstSeverityByPath(s.cachedOverview(in.tree, s.Usage(ctx, false, otherNodeTimeout)).Problems)
-	a, err := answerFromState(s, in.Asked, l.buildPage)
+	l.worst = worstSeverityByPath(s.cachedOverview(in.tree, s.monitoring.clusterUsage(ctx, false, otherNodeTimeout)).Problems)
+	a, err := s.answerFromState(in.Asked, l.buildPage)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[ap
 	if a.Body.Of != nil {
 		listed = append(listed, &a.Body.Of.Child)
 	}
-	s.addSleep(ctx, listed...)
+	s.monitoring.addSleep(ctx, listed...)
 	return a, nil
 }
 

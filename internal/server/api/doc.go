@@ -13,6 +13,12 @@
 // node ids. The routes and their fields are in the OpenAPI 3.1 document, /openapi.json;
 // testdata/operations.txt lists them.
 //
+// # Parts
+//
+// routes.go is the table of all routes. A request passes through admission (admit.go), which checks its caller and limits, and
+// then through forwarding (forward.go), which takes it to the node that answers. Handlers read the replica through localState,
+// and get usage, traffic and metrics from monitoring.
+//
 // # Guarantees
 //
 //   - A read is linearizable: its answer includes everything that any node acknowledged before

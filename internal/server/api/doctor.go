@@ -60,7 +60,7 @@ type detailsInput struct {
 // request there. It tries even a node that is marked as lost.
 func answerOnNode[T any](ctx context.Context, s *Server, in OfNode, do func() T) (*answer[T], error) {
 	if !requestInfoOf(ctx).here {
-		n, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (fsm.Node, error) {
+		n, err := s.answerRead(ctx, in.Asked, func(p *stateReader) (fsm.Node, error) {
 			n, err := p.v.Node(in.Node)
 			if err != nil {
 				return fsm.Node{}, notFound("there is no node %q", in.Node)
@@ -99,7 +99,7 @@ func (s *Server) getNodeDetails(ctx context.Context, in *detailsInput) (*answer[
 		if !in.Brief {
 			d = s.node.Details(ctx)
 		}
-		d.Metrics = string(new(Scraped).renderPage(s.writeOwnMetrics).Body)
+		d.Metrics = string(new(Scraped).renderPage(s.monitoring.writeOwnMetrics).Body)
 		return d
 	})
 }

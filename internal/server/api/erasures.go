@@ -18,7 +18,7 @@ import (
 
 func (s *Server) getErasures(ctx context.Context, in *Asked) (*answer[[]apitype.Erasure], error) {
 	progress := s.shipping.ErasureProgress()
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Erasure, error) {
+	return s.answerRead(ctx, *in, func(p *stateReader) ([]apitype.Erasure, error) {
 		all := []apitype.Erasure{}
 		for _, e := range p.v.Erasures() {
 			if !in.mayShow(e.Tree()) {

@@ -48,7 +48,7 @@ func cannotExecError(path, format string, args ...any) *apitype.Problem {
 }
 
 func (s *Server) getExecTarget(ctx context.Context, in *PathInput) (*answer[apitype.ExecTarget], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.ExecTarget, error) {
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.ExecTarget, error) {
 		worker, n, err := s.chooseExecWorker(p, requestInfoOf(ctx).rights, in.Path)
 		if err != nil {
 			return apitype.ExecTarget{}, err

@@ -25,7 +25,7 @@ type explainInput struct {
 }
 
 func (s *Server) getExplanation(ctx context.Context, in *explainInput) (*answer[apitype.Explanation], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Explanation, error) {
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.Explanation, error) {
 		all := apitype.Explanation{Profile: profileOrDefault(s.cfg.Self.Profile), Children: []apitype.Explained{}}
 		all.Note = decide.BrakeNote(all.Profile)
 		names := p.treeNames()

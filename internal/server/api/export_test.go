@@ -9,7 +9,7 @@ import (
 )
 
 // RecordUsage adds a sample to the history, so that a test need not wait for the next one.
-func (s *Server) RecordUsage(sample *nodereport.Sample) { s.usageHistory.Record(sample) }
+func (s *Server) RecordUsage(sample *nodereport.Sample) { s.monitoring.usageHistory.Record(sample) }
 
 // AsLocalRoot returns a request that comes from root over the node's socket.
 func AsLocalRoot(r *http.Request) *http.Request {

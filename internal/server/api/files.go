@@ -141,7 +141,7 @@ func (s *Server) getFingerprints(ctx context.Context, in *folderInput) (*huma.St
 // storeForUpload returns the leader's store. For a caller who may download the files of all trees, the store copies a folder
 // that another tree has.
 func (s *Server) storeForUpload(ctx context.Context) *store.Client {
-	if rights, err := s.rightsFromReplica(ctx); err == nil && isClusterAdmin(rights) {
+	if rights, err := s.admission.rightsFromReplica(ctx); err == nil && isClusterAdmin(rights) {
 		return s.shipping.Local().ReadingAllTrees()
 	}
 	return s.shipping.Local()

@@ -47,7 +47,7 @@ func (s *Server) pruneRevisions(ctx context.Context, in *pruneInput) (*answer[fi
 
 // answerRoomRequest completes d from the request, and passes it to the coordinator.
 func (s *Server) answerRoomRequest(ctx context.Context, name string, d leader.Deploy) (*answer[fileapi.RoomAnswer], error) {
-	rights, err := s.rightsFromReplica(ctx)
+	rights, err := s.admission.rightsFromReplica(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -6,11 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/http/httptrace"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,7 +17,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/bulkio"
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/base/textutil"
 )
 
@@ -29,6 +27,21 @@ const (
 	streamLeaderCheckInterval = 500 * time.Millisecond // the same, once a stream has begun
 	maxDiscardedBody          = 64 << 10               // bytes to read of an answer that is not passed on
 )
+
+// forwarding takes an admitted request to the node that must answer it, which may be this node.
+type forwarding struct {
+	localState
+	admission  *admission // serves requests on this node, and watches the rights of a stream's caller
+	otherNodes *otherNodes
+	holdFor    time.Duration
+	log        *slog.Logger
+	stopping   context.Context
+}
+
+// newForwarding returns a forwarding that stops waiting for a leader when stopping is canceled.
+func newForwarding(stopping context.Context, state localState, admitted *admission, others *otherNodes, cfg Config) *forwarding {
+	return &forwarding{localState: state, admission: admitted, otherNodes: others, holdFor: cfg.HoldFor, log: cfg.Logger, stopping: stopping}
+}
 
 // attemptResult is the result of one attempt to serve a request.
 type attemptResult struct {
@@ -42,12 +55,12 @@ type attemptResult struct {
 // serveWithRetries tries a request until it is answered, for at most Config.HoldFor, so that
 // clients do not notice an election. The pauses are random, so that waiting requests do not all
 // come at once.
-func (s *Server) serveWithRetries(w http.ResponseWriter, j *bufferedRequest) {
+func (f *forwarding) serveWithRetries(w http.ResponseWriter, j *bufferedRequest) {
 	ctx := j.r.Context()
-	late := time.NewTimer(s.cfg.HoldFor)
+	late := time.NewTimer(f.holdFor)
 	defer late.Stop()
 	for wait := minRetryDelay; ; wait = min(2*wait, maxRetryDelay) {
-		v := s.attemptRequest(w, j)
+		v := f.attemptRequest(w, j)
 		if v.done {
 			return
 		}
@@ -68,8 +81,8 @@ func (s *Server) serveWithRetries(w http.ResponseWriter, j *bufferedRequest) {
 			continue
 		case <-late.C:
 			metrics.LimitLeaderWait.Reached()
-			v.problem.Detail = fmt.Sprintf("%s (waited %v)", v.problem.Detail, s.cfg.HoldFor)
-		case <-s.stopping.Done():
+			v.problem.Detail = fmt.Sprintf("%s (waited %v)", v.problem.Detail, f.holdFor)
+		case <-f.stopping.Done():
 			v.problem.Detail += " (this node is stopping: ask another node)"
 		case <-ctx.Done():
 		}
@@ -80,29 +93,23 @@ func (s *Server) serveWithRetries(w http.ResponseWriter, j *bufferedRequest) {
 }
 
 // attemptRequest tries a request once, at the node that should answer it as far as this node knows.
-func (s *Server) attemptRequest(w http.ResponseWriter, j *bufferedRequest) attemptResult {
+func (f *forwarding) attemptRequest(w http.ResponseWriter, j *bufferedRequest) attemptResult {
 	to := j.redirect
 	switch {
-	case to.id != "" && to.id != s.cfg.Self.ID:
-		return s.forwardRequest(w, j, to)
-	case to.id != "", j.kind == local, j.kind == tunnel, j.stale && s.hasReplica(), s.cluster.Leads():
-		return s.attemptLocally(w, j)
+	case to.id != "" && to.id != f.self.ID:
+		return f.forwardRequest(w, j, to)
+	case to.id != "", j.kind == local, j.kind == tunnel, j.stale && f.hasReplica(), f.cluster.Leads():
+		return f.attemptLocally(w, j)
 	}
-	to.id, to.addr = s.cluster.Leader()
-	if to.id == "" || to.id == s.cfg.Self.ID {
+	to.id, to.addr = f.cluster.Leader()
+	if to.id == "" || to.id == f.self.ID {
 		if j.stale {
 			return attemptResult{problem: newProblem(http.StatusServiceUnavailable, apitype.CodeNoLeader,
 				"the cluster has no leader at the moment, and this node has no copy of the state, because it has no vote; ask a node that votes")}
 		}
 		return attemptResult{retry: true, problem: noLeaderProblem("the cluster has no leader at the moment")}
 	}
-	return s.forwardRequest(w, j, to)
-}
-
-// hasReplica reports whether this node receives the log. A node without a vote does not: its copy of the
-// state is empty, or dates from when it lost its vote.
-func (s *Server) hasReplica() bool {
-	return slices.ContainsFunc(s.node.Peers(), func(p RaftServer) bool { return p.ID == s.cfg.Self.ID })
+	return f.forwardRequest(w, j, to)
 }
 
 func noLeaderProblem(why string) *apitype.Problem {
@@ -112,13 +119,13 @@ func noLeaderProblem(why string) *apitype.Problem {
 
 // checkAnswer inspects the headers of an answer. It returns nil if the answer may be sent to the client,
 // and otherwise the result of the attempt.
-func (s *Server) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
+func (f *forwarding) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
 	switch code := h.Get(apitype.HeaderCode); {
 	case j.redirect.id != "" && (h.Get(headerRedirectID) != "" || h.Get("Location") != ""):
-		return &attemptResult{problem: s.unreachableProblem(j.redirect.id, errors.New("it answered with a redirect, which only the leader may do"))}
+		return &attemptResult{problem: f.unreachableProblem(j.redirect.id, errors.New("it answered with a redirect, which only the leader may do"))}
 	case h.Get(headerRedirectID) != "":
 		j.redirect = targetNode{h.Get(headerRedirectID), h.Get(headerRedirectAddr), cmp.Or(h.Get(headerRedirectRights), "true")}
-		return &attemptResult{retry: true, problem: s.unreachableProblem(j.redirect.id, errors.New("there was no time left to ask it"))}
+		return &attemptResult{retry: true, problem: f.unreachableProblem(j.redirect.id, errors.New("there was no time left to ask it"))}
 	case code == apitype.CodeNoLeader:
 		return &attemptResult{retry: true, problem: noLeaderProblem("the leader has changed, and there is no new one yet")}
 	case code == apitype.CodeUncertain && j.kind.isRetryable():
@@ -152,19 +159,19 @@ func uncertainProblem(j *bufferedRequest, why string) *apitype.Problem {
 	return newProblem(http.StatusServiceUnavailable, apitype.CodeUncertain, why+"; "+advice)
 }
 
-func (s *Server) unreachableProblem(node string, err error) *apitype.Problem {
+func (s *localState) unreachableProblem(node string, err error) *apitype.Problem {
 	return newProblem(http.StatusBadGateway, apitype.CodeUnreachable,
 		fmt.Sprintf("cannot reach node %s: %v", s.currentNodeNames().nameOf(node), err))
 }
 
 // attemptLocally serves a request on this node, but withholds an answer that checkAnswer rejects.
-func (s *Server) attemptLocally(w http.ResponseWriter, j *bufferedRequest) attemptResult {
+func (f *forwarding) attemptLocally(w http.ResponseWriter, j *bufferedRequest) attemptResult {
 	r := j.copyForLocal(j.r.Context())
 	if j.redirect.id != "" {
 		r.Header.Set(headerHere, j.redirect.rights)
 	}
-	t := &checkedWriter{w: w, header: make(http.Header), checkAnswer: func(h http.Header) *attemptResult { return s.checkAnswer(j, h) }}
-	s.inner.ServeHTTP(t, r)
+	t := &checkedWriter{w: w, header: make(http.Header), checkAnswer: func(h http.Header) *attemptResult { return f.checkAnswer(j, h) }}
+	f.admission.serveLocally(t, r)
 	t.WriteHeader(http.StatusOK) // in case the handler wrote nothing
 	if t.refused != nil {
 		return *t.refused
@@ -243,9 +250,9 @@ func writeAnswerHeader(w http.ResponseWriter, status int, from http.Header) {
 }
 
 // forwardRequest sends a request to another node and copies the answer to the client.
-func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to targetNode) attemptResult {
+func (f *forwarding) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to targetNode) attemptResult {
 	if to.addr != "" {
-		s.otherNodes.addrs.Store(to.id, to.addr)
+		f.otherNodes.addrs.Store(to.id, to.addr)
 	}
 	var watch sync.WaitGroup
 	defer watch.Wait()
@@ -253,29 +260,29 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 	defer cancel(nil)
 	if rights := parseRightsHeader(j.redirect.rights); rights.Granted {
 		var end context.CancelFunc
-		ctx, end = s.cancelOnRightsChange(ctx, rights)
+		ctx, end = f.admission.cancelOnRightsChange(ctx, rights)
 		defer end()
 	}
 	var sent atomic.Int32 // net/http itself repeats requests that have a key
 	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { sent.Add(1) }})
-	r, err := j.copyForNode(traced, s.cfg.Self.ID, to.id)
+	r, err := j.copyForNode(traced, f.self.ID, to.id)
 	if err != nil {
-		return attemptResult{problem: s.toProblem(err)}
+		return attemptResult{problem: f.toProblem(err)}
 	}
 	head := make(chan struct{})
 	if j.redirect.id == "" && (j.kind.isRetryable() || j.kind == bulk) {
-		watch.Go(func() { s.watchLeader(ctx, cancel, to.id, head, j.kind == follow || j.kind == bulk) })
+		watch.Go(func() { f.watchLeader(ctx, cancel, to.id, head, j.kind == follow || j.kind == bulk) })
 	}
-	res, err := s.otherNodes.transport.RoundTrip(r)
+	res, err := f.otherNodes.transport.RoundTrip(r)
 	close(head)
 	if err != nil {
-		return s.handleForwardError(ctx, j, to, sent.Load() > 0, err)
+		return f.handleForwardError(ctx, j, to, sent.Load() > 0, err)
 	}
 	defer res.Body.Close()
 	if sent.Load() > 1 {
-		j.rememberUncertain(uncertainProblem(j, fmt.Sprintf("the connection to the leader %s broke", s.currentNodeNames().nameOf(to.id))))
+		j.rememberUncertain(uncertainProblem(j, fmt.Sprintf("the connection to the leader %s broke", f.currentNodeNames().nameOf(to.id))))
 	}
-	if v := s.checkAnswer(j, res.Header); v != nil {
+	if v := f.checkAnswer(j, res.Header); v != nil {
 		_, _ = io.CopyN(io.Discard, res.Body, maxDiscardedBody) // so that the connection can be reused
 		return *v
 	}
@@ -289,7 +296,7 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 	}
 	err = copyBody(w, res.Body, j.kind)
 	if err != nil && j.kind != follow && (j.kind == readLogs || j.r.Context().Err() == nil) { // a log has no mark at its end
-		s.log.Debug("a forwarded answer broke off", "node", to.id, "path", j.r.URL.Path, "why", err)
+		f.log.Debug("a forwarded answer broke off", "node", to.id, "path", j.r.URL.Path, "why", err)
 		panic(http.ErrAbortHandler) // the client must notice that the answer is incomplete
 	}
 	return attemptResult{done: true}
@@ -297,16 +304,16 @@ func (s *Server) forwardRequest(w http.ResponseWriter, j *bufferedRequest, to ta
 
 // handleForwardError returns the result for a forwarded request that got no answer. sent is true if the
 // request may have arrived.
-func (s *Server) handleForwardError(ctx context.Context, j *bufferedRequest, to targetNode, sent bool, err error) attemptResult {
+func (f *forwarding) handleForwardError(ctx context.Context, j *bufferedRequest, to targetNode, sent bool, err error) attemptResult {
 	if cause := context.Cause(ctx); errors.Is(cause, errLeaderChanged) {
 		err = cause
 	}
-	v := attemptResult{retry: !sent || j.kind.isRetryable(), problem: s.unreachableProblem(to.id, err)}
+	v := attemptResult{retry: !sent || j.kind.isRetryable(), problem: f.unreachableProblem(to.id, err)}
 	if j.redirect.id != "" {
 		v.retry = v.retry && j.kind != execute // the leader would record each attempt as an event
 		j.redirect = targetNode{}              // the child may have moved
 	} else if sent {
-		v.problem = uncertainProblem(j, fmt.Sprintf("the leader %s did not answer (%v)", s.currentNodeNames().nameOf(to.id), err))
+		v.problem = uncertainProblem(j, fmt.Sprintf("the leader %s did not answer (%v)", f.currentNodeNames().nameOf(to.id), err))
 	}
 	if j.r.Context().Err() != nil {
 		v.retry = false
@@ -319,7 +326,7 @@ var errLeaderChanged = errors.New("it no longer leads")
 // watchLeader cancels a request when the node that it was sent to no longer leads. A leader that has
 // vanished never answers, and never closes its streams. watchLeader returns when ctx ends or, except for
 // streams, when head is closed because the headers of the answer have arrived.
-func (s *Server) watchLeader(ctx context.Context, cancel context.CancelCauseFunc, id string, head chan struct{}, stream bool) {
+func (s *localState) watchLeader(ctx context.Context, cancel context.CancelCauseFunc, id string, head chan struct{}, stream bool) {
 	look := time.NewTicker(leaderCheckInterval)
 	defer look.Stop()
 	for {
@@ -373,49 +380,4 @@ func copyBody(w http.ResponseWriter, body io.Reader, k requestKind) error {
 			return err
 		}
 	}
-}
-
-// dialNode connects to another node. The host part of hostport is the node id.
-func (s *Server) dialNode(ctx context.Context, _, hostport string) (net.Conn, error) {
-	node, _, err := net.SplitHostPort(hostport)
-	if err != nil {
-		return nil, err
-	}
-	addr := ""
-	if v, ok := s.otherNodes.addrs.Load(node); ok {
-		addr = v.(string)
-	}
-	return s.cluster.DialHTTP(ctx, node, addr)
-}
-
-// otherNodes is the part of Server that sends requests to other nodes.
-type otherNodes struct {
-	transport *http.Transport
-	addrs     sync.Map // node id -> last known address
-}
-
-func newNodeTransport(dial func(ctx context.Context, network, addr string) (net.Conn, error)) *http.Transport {
-	return &http.Transport{
-		DialContext: func(ctx context.Context, network, addr string) (net.Conn, error) {
-			conn, err := dial(ctx, network, addr)
-			if err != nil {
-				return nil, err
-			}
-			return &dialedConn{conn}, nil
-		},
-		MaxIdleConnsPerHost: 16, IdleConnTimeout: 30 * time.Second, DisableCompression: true,
-		MaxResponseHeaderBytes: maxHeader, ExpectContinueTimeout: stallTimeout,
-	}
-}
-
-// dialedConn is a connection to another node.
-type dialedConn struct{ net.Conn }
-
-// Write implements net.Conn.
-func (c *dialedConn) Write(p []byte) (int, error) { return netconn.WriteCorked(c.Conn, p) }
-
-// Close closes the connection without waiting for the other node to read.
-func (c *dialedConn) Close() error {
-	closeAllLayers(c.Conn)
-	return nil
 }

@@ -38,9 +38,9 @@ type callerGrant struct {
 }
 
 // findCallerGrant looks in this node's replica for the grant of a caller that has a credential or a local account.
-func (s *Server) findCallerGrant(c access.Caller) callerGrant {
+func (a *admission) findCallerGrant(c access.Caller) callerGrant {
 	var grants []access.Grant
-	s.cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+	a.cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
 	i := slices.IndexFunc(grants, func(g access.Grant) bool {
 		if c.Credential != nil {
 			return access.Same(g.Hash, c.Credential)
@@ -53,22 +53,22 @@ func (s *Server) findCallerGrant(c access.Caller) callerGrant {
 	case c.Credential == nil && !grants[i].Local:
 		return callerGrant{Name: grants[i].Name, IsForeign: true}
 	}
-	return callerGrant{Name: grants[i].Name, Terms: grantterms.Of(grants[i]), HasExpired: grants[i].Ended(s.lastKnownClusterTime())}
+	return callerGrant{Name: grants[i].Name, Terms: grantterms.Of(grants[i]), HasExpired: grants[i].Ended(a.lastKnownClusterTime())}
 }
 
 // fetchCallerGrant returns the grant of the caller of ctx. ok is false if the leader cannot be asked.
-func (s *Server) fetchCallerGrant(ctx context.Context) (g callerGrant, ok bool) {
-	if s.cluster.Leads() {
-		return s.findCallerGrant(callerOf(ctx)), true
+func (a *admission) fetchCallerGrant(ctx context.Context) (g callerGrant, ok bool) {
+	if a.cluster.Leads() {
+		return a.findCallerGrant(callerOf(ctx)), true
 	}
 	ctx, cancel := context.WithTimeout(ctx, grantQueryTimeout)
 	defer cancel()
-	release, err := acquireSlot(ctx, s.capacity.rightsQueries)
+	release, err := acquireSlot(ctx, a.rightsQueries)
 	if err != nil {
 		return g, false
 	}
 	defer release()
-	_, header, err := s.fetchLoginFromLeader(ctx)
+	_, header, err := a.fetchLoginFromLeader(ctx)
 	if err != nil {
 		return g, false
 	}
@@ -77,17 +77,17 @@ func (s *Server) fetchCallerGrant(ctx context.Context) (g callerGrant, ok bool) 
 }
 
 // refuseRole returns the answer to a caller whose role is too low for a route.
-func (s *Server) refuseRole(ctx context.Context, rights access.Rights, need routeRule) *apitype.Problem {
+func (a *admission) refuseRole(ctx context.Context, rights access.Rights, need routeRule) *apitype.Problem {
 	if rights.Name == localClient {
 		return forbidden("this requires the role %[1]s, but over TCP even root has only the role view, because a proxy could be passing on anybody's request: "+
 			"on this node's machine, use its unix socket, with `selfware-node --data %[2]s` instead of --api and SELFWARE_API, or with `curl --unix-socket %[3]s`; "+
-			"or send a token from `selfware-node access add NAME --role %[1]s --print`", need.role, filepath.Dir(s.cfg.Socket), s.cfg.Socket)
+			"or send a token from `selfware-node access add NAME --role %[1]s --print`", need.role, filepath.Dir(a.socket), a.socket)
 	}
 	return forbidden("%s has the role %s here, but this requires %s: run the command as root on a node, without --api, or %s",
-		rights.Name, rights.Role, need.role, s.adviseHigherRole(ctx, rights, need))
+		rights.Name, rights.Role, need.role, a.adviseHigherRole(ctx, rights, need))
 }
 
-func (s *Server) adviseHigherRole(ctx context.Context, rights access.Rights, need routeRule) string {
+func (a *admission) adviseHigherRole(ctx context.Context, rights access.Rights, need routeRule) string {
 	c := callerOf(ctx)
 	switch {
 	case need.wholeCluster && rights.Tree != "":
@@ -95,9 +95,9 @@ func (s *Server) adviseHigherRole(ctx context.Context, rights access.Rights, nee
 	case c.Credential == nil && c.Account == "":
 		return "ask an admin for a token or a login, because an address can have only the role view"
 	}
-	g, isKnown := s.fetchCallerGrant(ctx)
-	if !isKnown && s.hasReplica() { // the replica has just admitted the caller
-		g, isKnown = s.findCallerGrant(c), true
+	g, isKnown := a.fetchCallerGrant(ctx)
+	if !isKnown && a.hasReplica() { // the replica has just admitted the caller
+		g, isKnown = a.findCallerGrant(c), true
 	}
 	switch {
 	case g.IsForeign:
@@ -128,8 +128,8 @@ func adviseGrant(name string, terms grantterms.Terms) string {
 
 // refuseExpiredCredential returns the answer to a credential that gives no rights. Only the holder of a grant that still
 // exists learns its name and its limits.
-func (s *Server) refuseExpiredCredential(ctx context.Context) *apitype.Problem {
-	g, _ := s.fetchCallerGrant(ctx)
+func (a *admission) refuseExpiredCredential(ctx context.Context) *apitype.Problem {
+	g, _ := a.fetchCallerGrant(ctx)
 	if !g.HasExpired {
 		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized,
 			"this credential is not known here, or has expired: ask an admin for a new one with the same limits")
@@ -138,9 +138,9 @@ func (s *Server) refuseExpiredCredential(ctx context.Context) *apitype.Problem {
 }
 
 // refuseClearCredential returns the answer to a valid credential that was sent without encryption.
-func (s *Server) refuseClearCredential(ctx context.Context) *apitype.Problem {
+func (a *admission) refuseClearCredential(ctx context.Context) *apitype.Problem {
 	const why = "the credential was sent without encryption instead of https://, so others may have read it"
-	g, _ := s.fetchCallerGrant(ctx)
+	g, _ := a.fetchCallerGrant(ctx)
 	if g.Name == "" {
 		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized, why+": ask an admin for a new one with the same limits")
 	}
@@ -175,7 +175,7 @@ func (s *Server) moreRightsPage(r *http.Request, rights access.Rights) web.Refus
 	if !rights.Granted {
 		return page
 	}
-	if g, _ := s.fetchCallerGrant(r.Context()); g.Name != "" {
+	if g, _ := s.admission.fetchCallerGrant(r.Context()); g.Name != "" {
 		g.Terms.Role = max(rights.Role, access.Operate).String()
 		page.Steps[0].Command = g.Terms.Command(g.Name)
 	}

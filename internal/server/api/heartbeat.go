@@ -33,60 +33,60 @@ func (s *Server) removeHeartbeat(ctx context.Context, in *Written) (*answer[apit
 	return s.submitCommand(ctx, *in, cmd, "the heartbeat is no longer sent")
 }
 
-func (s *Server) storedHeartbeat() (url fsm.Sealed) {
-	s.cluster.Machine().View(func(v fsm.View) { url = v.Heartbeat() })
+func (m *monitoring) storedHeartbeat() (url fsm.Sealed) {
+	m.cluster.Machine().View(func(v fsm.View) { url = v.Heartbeat() })
 	return url
 }
 
-func (s *Server) decryptHeartbeat(url fsm.Sealed) (to notify.Receiver, err error) {
-	if to.URL, err = s.cluster.NotifyURL(s.cluster.Machine(), url); err != nil {
+func (m *monitoring) decryptHeartbeat(url fsm.Sealed) (to notify.Receiver, err error) {
+	if to.URL, err = m.cluster.NotifyURL(m.cluster.Machine(), url); err != nil {
 		err = fmt.Errorf("cannot decrypt the URL: %w", err)
 	}
 	return to, err
 }
 
 // heartbeatStatus returns nil if no heartbeat is set.
-func (s *Server) heartbeatStatus() *apitype.HeartbeatStatus {
-	url := s.storedHeartbeat()
+func (m *monitoring) heartbeatStatus() *apitype.HeartbeatStatus {
+	url := m.storedHeartbeat()
 	if url.Version == 0 {
 		return nil
 	}
-	to, err := s.decryptHeartbeat(url)
+	to, err := m.decryptHeartbeat(url)
 	if err != nil {
 		return &apitype.HeartbeatStatus{Error: err.Error()}
 	}
-	status := s.heartbeats.Status(url.Version)
+	status := m.heartbeats.Status(url.Version)
 	return &apitype.HeartbeatStatus{Origin: to.Origin(), LastSuccess: status.LastSuccess, Error: status.Error}
 }
 
 // heartbeatNotices returns a notice if this node is the leader, and its last heartbeat has failed.
-func (s *Server) heartbeatNotices() []notice.Notice {
-	why := s.heartbeats.Status(heartbeatCluster{s}.URLVersion()).Error
+func (m *monitoring) heartbeatNotices() []notice.Notice {
+	why := m.heartbeats.Status(leaderHeartbeat{m}.URLVersion()).Error
 	if why == "" {
 		return nil
 	}
 	return []notice.Notice{{Kind: notice.HeartbeatFailing, Detail: why}}
 }
 
-// heartbeatCluster implements heartbeat.Cluster.
-type heartbeatCluster struct{ s *Server }
+// leaderHeartbeat implements heartbeatCluster.
+type leaderHeartbeat struct{ m *monitoring }
 
-func (c heartbeatCluster) URLVersion() uint64 {
-	if !c.s.cluster.Leads() {
+func (c leaderHeartbeat) URLVersion() uint64 {
+	if !c.m.cluster.Leads() {
 		return 0
 	}
-	return c.s.storedHeartbeat().Version
+	return c.m.storedHeartbeat().Version
 }
 
-func (c heartbeatCluster) Verify(ctx context.Context) error { return c.s.cluster.Verify(ctx) }
+func (c leaderHeartbeat) Verify(ctx context.Context) error { return c.m.cluster.Verify(ctx) }
 
-func (c heartbeatCluster) RequestURL(ctx context.Context) error {
-	to, err := c.s.decryptHeartbeat(c.s.storedHeartbeat())
+func (c leaderHeartbeat) RequestURL(ctx context.Context) error {
+	to, err := c.m.decryptHeartbeat(c.m.storedHeartbeat())
 	if err == nil {
 		err = to.Ping(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
-		c.s.log.Warn("the heartbeat is not delivered", "why", err)
+		c.m.log.Warn("the heartbeat is not delivered", "why", err)
 	}
 	return err
 }

@@ -22,7 +22,7 @@ type instancesInput struct {
 }
 
 func (s *Server) getInstances(ctx context.Context, in *PathInput) (*answer[apitype.Instances], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Instances, error) {
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.Instances, error) {
 		if t := p.v.Tree(tree.TreeName(in.Path)); t != nil {
 			if names, found := t.Names(in.Path); found {
 				return apitype.Instances{Names: names}, nil

@@ -14,9 +14,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/internal/leader/heartbeat"
-	"github.com/selfware/selfware/internal/leader/notify"
-	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
@@ -57,7 +54,7 @@ func (in *Scraped) renderPage(fill func(*metrics.Writer)) *metricsPage {
 }
 
 // redirectIfNoReplica returns a redirect to the leader if this node has no replica.
-func (s *Server) redirectIfNoReplica(ctx context.Context) error {
+func (s *localState) redirectIfNoReplica(ctx context.Context) error {
 	if s.hasReplica() {
 		return nil
 	}
@@ -76,17 +73,17 @@ func (s *Server) getClusterMetrics(ctx context.Context, in *Scraped) (*metricsPa
 	return in.renderPage(func(w *metrics.Writer) { s.writeClusterMetrics(ctx, w) }), nil
 }
 
-func (s *Server) getNodeMetrics(ctx context.Context, in *nodeMetricsInput) (*metricsPage, error) {
+func (m *monitoring) getNodeMetrics(ctx context.Context, in *nodeMetricsInput) (*metricsPage, error) {
 	switch {
 	case in.Node == "" && in.Via == viaWorker: // it would get the page of the leader
 		return nil, badRequest("a worker node passes encrypted requests on to the leader: ask for /metrics?node=NAME, as /v1/scrape does")
-	case in.Node == "", in.Node == s.cfg.Self.ID, in.Node == s.cfg.Self.Name:
-		return in.renderPage(s.writeOwnMetrics), nil
-	case !s.hasReplica():
+	case in.Node == "", in.Node == m.self.ID, in.Node == m.self.Name:
+		return in.renderPage(m.writeOwnMetrics), nil
+	case !m.hasReplica():
 		return nil, badRequest("this node has no copy of the state, so it knows no other nodes; ask a node that votes")
 	}
 	var err error
-	s.readStateFor(Asked{Stale: true}, func(p *stateReader) {
+	m.readStateFor(Asked{Stale: true}, func(p *stateReader) {
 		switch n, unknown := p.v.Node(in.Node); {
 		case unknown != nil:
 			err = notFound("there is no node %q", in.Node)
@@ -101,12 +98,12 @@ func (s *Server) getNodeMetrics(ctx context.Context, in *nodeMetricsInput) (*met
 
 // getScrapeTargets lists the metrics pages for Prometheus. It includes lost nodes, so that their "up"
 // series is 0. All nodes name the same voter, because Prometheus merges only identical targets.
-func (s *Server) getScrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]ScrapeTarget], error) {
-	if err := s.redirectIfNoReplica(ctx); err != nil {
+func (m *monitoring) getScrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]ScrapeTarget], error) {
+	if err := m.redirectIfNoReplica(ctx); err != nil {
 		return nil, err
 	}
-	first := s.leaderOrFirstVoter()
-	return answerRead(ctx, s, Asked{Stale: true}, func(p *stateReader) (list []ScrapeTarget, _ error) {
+	first := m.leaderOrFirstVoter()
+	return m.answerRead(ctx, Asked{Stale: true}, func(p *stateReader) (list []ScrapeTarget, _ error) {
 		voter, err := p.v.Node(first)
 		if err != nil { // after an error Prometheus keeps its list
 			return nil, newProblem(http.StatusBadGateway, apitype.CodeUnreachable, "this node does not know the cluster yet")
@@ -136,7 +133,7 @@ const maxPathSeries = 1000
 
 func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 	writeOverviewMetrics(w, s.Overview(ctx, access.Rights{Role: access.View}))
-	now := s.ClusterTime()
+	now := s.clusterTime()
 	var windows []core.WindowUse
 	s.readStateFor(Asked{Stale: true}, func(p *stateReader) {
 		w.Put(metrics.ClusterInfo, 1, p.v.ClusterID(), profileOrDefault(s.cfg.Self.Profile))
@@ -235,20 +232,20 @@ func writeCounters(w *metrics.Writer, v fsm.View, f *metrics.Family, verdict tre
 // maxChildSeries is how many children of a node have series of their own.
 const maxChildSeries = 2000
 
-func (s *Server) writeOwnMetrics(w *metrics.Writer) {
-	leader, _ := s.cluster.Leader()
-	w.Put(metrics.BuildInfo, 1, s.cfg.Version)
+func (m *monitoring) writeOwnMetrics(w *metrics.Writer) {
+	leader, _ := m.cluster.Leader()
+	w.Put(metrics.BuildInfo, 1, m.version)
 	w.Flag(metrics.LeaderKnown, leader != "")
-	w.Flag(metrics.Leads, s.cluster.Leads())
-	s.node.WriteMetrics(w)
+	w.Flag(metrics.Leads, m.cluster.Leads())
+	m.node.WriteMetrics(w)
 	for k, name := range []string{local: "local", read: "read", write: "write"} {
-		w.Histogram(metrics.APIRequest, &s.requestTimes[k], name)
+		w.Histogram(metrics.APIRequest, &m.requestTimes[k], name)
 	}
 	w.Limits()
-	s.writeTrafficMetrics(w)
-	w.Put(metrics.Notifications, float64(s.notifier.Sent.Load()), "sent")
-	w.Put(metrics.Notifications, float64(s.notifier.Failed.Load()), "failed")
-	own := s.ownUsage(true)
+	m.writeTrafficMetrics(w)
+	w.Put(metrics.Notifications, float64(m.notifier.Sent.Load()), "sent")
+	w.Put(metrics.Notifications, float64(m.notifier.Failed.Load()), "failed")
+	own := m.ownUsage(true)
 	writeChildMetrics(w, filterChildren(own.Children, func(c *nodereport.ChildUsage) bool { return c.Waiting == "" }))
 	writeSleepMetrics(w, own.Sleep)
 }
@@ -304,23 +301,5 @@ func writeChildMetrics(w *metrics.Writer, all []nodereport.ChildUsage) {
 	}
 	for _, name := range sortedKeys(cores) {
 		w.Put(metrics.UnmeasuredCPU, cores[name], name)
-	}
-}
-
-// monitoring is the part of Server for usage, metrics and notifications.
-type monitoring struct {
-	usages       usageCache
-	sleepers     sleepCache
-	usageHistory usagehistory.Recorder
-	requestTimes [write + 1]metrics.Histogram // by kind
-	notifier     notify.Notifier
-	heartbeats   heartbeat.Sender
-}
-
-// recordRequestTime records the duration of a request that has just ended. Streams are skipped, and the
-// kinds once and restore count as writes.
-func (m *monitoring) recordRequestTime(k requestKind, began time.Time) {
-	if !k.isLongLived() {
-		m.requestTimes[min(k, write)].Observe(time.Since(began))
 	}
 }

@@ -25,7 +25,7 @@ func cannotRepairError(name, why string) error {
 
 func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[apitype.Done], error) {
 	if !requestInfoOf(ctx).here {
-		home, err := answerRead(ctx, s, Asked{}, func(p *stateReader) (fsm.Node, error) { return findHomeForRepair(p.v, in.Name) })
+		home, err := s.answerRead(ctx, Asked{}, func(p *stateReader) (fsm.Node, error) { return findHomeForRepair(p.v, in.Name) })
 		if err != nil {
 			return nil, err
 		}

@@ -18,7 +18,7 @@ func nodeNamesOf(v fsm.View) nodeNames { return nodeNames(naming.NamesOf(v)) }
 func namesFor(v fsm.View, onlyTree string) nodeNames { return nodeNames(naming.NamesFor(v, onlyTree)) }
 
 // hideOtherPaths returns a sentence as a caller with rights for onlyTree may read it.
-func (s *Server) hideOtherPaths(onlyTree, sentence string) string {
+func (s *localState) hideOtherPaths(onlyTree, sentence string) string {
 	if onlyTree != "" {
 		s.cluster.Machine().View(func(v fsm.View) { sentence = namesFor(v, onlyTree).replaceIDs(sentence) })
 	}
@@ -44,7 +44,7 @@ func hideCycle(onlyTree string, err error) error {
 	return message.Refuse(tree.ErrRefused, id, message.Plain(onlyTree+" comes after a tree that waits for it"))
 }
 
-func (s *Server) currentNodeNames() (n nodeNames) {
+func (s *localState) currentNodeNames() (n nodeNames) {
 	s.cluster.Machine().View(func(v fsm.View) { n = nodeNamesOf(v) })
 	return n
 }

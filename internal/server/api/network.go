@@ -15,7 +15,7 @@ import (
 // This file shows and changes the range from which containers get their addresses, and the setting for their firewalls.
 
 func (s *Server) getNetwork(ctx context.Context, in *Asked) (*answer[apitype.Network], error) {
-	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.Network, error) { return describeNetwork(p.v), nil })
+	return s.answerRead(ctx, *in, func(p *stateReader) (apitype.Network, error) { return describeNetwork(p.v), nil })
 }
 
 func describeNetwork(v fsm.View) apitype.Network {

@@ -72,7 +72,7 @@ type leavingInput struct {
 }
 
 func (s *Server) previewDrain(ctx context.Context, in *leavingInput) (*answer[[]apitype.Leaving], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.Leaving, error) { return p.childrenMovedByDrain(in.Node) })
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) ([]apitype.Leaving, error) { return p.childrenMovedByDrain(in.Node) })
 }
 
 func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]apitype.Leaving, error) {

@@ -39,26 +39,26 @@ func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[apitype
 	return s.submitCommand(ctx, *in, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Set: new(fsm.Notify)}}, "problems are no longer posted")
 }
 
-func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[apitype.NotifyStatus], error) {
-	if err := s.cluster.Verify(ctx); err != nil {
+func (m *monitoring) getNotify(ctx context.Context, _ *struct{}) (*answer[apitype.NotifyStatus], error) {
+	if err := m.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	set, to, err := s.notifyReceiver()
+	set, to, err := m.notifyReceiver()
 	st := apitype.NotifyStatus{Format: set.Format, Origin: to.Origin(), Dashboard: set.Dashboard, Waiting: notify.Open(set.Outbox, nil).Waiting()}
 	if err != nil {
 		st.Error = err.Error()
-	} else if set.Outbox != "" || len(s.receiverNotices()) > 0 {
-		st.Error = s.notifier.LastError()
+	} else if set.Outbox != "" || len(m.receiverNotices()) > 0 {
+		st.Error = m.notifier.LastError()
 	}
-	st.Heartbeat = s.heartbeatStatus()
-	return &answer[apitype.NotifyStatus]{s.replicaIndex(), st}, nil
+	st.Heartbeat = m.heartbeatStatus()
+	return &answer[apitype.NotifyStatus]{m.replicaIndex(), st}, nil
 }
 
-func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
-	if err := s.cluster.Verify(ctx); err != nil {
+func (m *monitoring) testNotify(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
+	if err := m.cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
-	set, to, err := s.notifyReceiver()
+	set, to, err := m.notifyReceiver()
 	if set.Format == "" {
 		return nil, notFound("there is no receiver; set one: selfware-node notify set --help")
 	}
@@ -66,32 +66,32 @@ func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[apitype.D
 		err = to.Post(ctx, []notify.Alert{notify.TestAlert(in.recordedAuthor(ctx), now)}, now)
 	}
 	if err != nil {
-		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("node %s %v", s.cfg.Self.Name, err))
+		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("node %s %v", m.self.Name, err))
 	}
-	s.notifier.ClearError()
-	index := s.replicaIndex()
-	return &answer[apitype.Done]{index, apitype.Done{Index: index, Message: to.Origin() + " has accepted a test message from node " + s.cfg.Self.Name}}, nil
+	m.notifier.ClearError()
+	index := m.replicaIndex()
+	return &answer[apitype.Done]{index, apitype.Done{Index: index, Message: to.Origin() + " has accepted a test message from node " + m.self.Name}}, nil
 }
 
 // receiverNotices returns a notice if the posts of this node keep failing.
-func (s *Server) receiverNotices() []notice.Notice {
-	since := s.notifier.FailingSince()
+func (m *monitoring) receiverNotices() []notice.Notice {
+	since := m.notifier.FailingSince()
 	if since.IsZero() || time.Since(since) < receiverTolerance {
 		return nil
 	}
-	return []notice.Notice{{Kind: notice.NotifyFailing, Since: since, Detail: s.notifier.LastError()}}
+	return []notice.Notice{{Kind: notice.NotifyFailing, Since: since, Detail: m.notifier.LastError()}}
 }
 
 // notifyReceiver returns the stored notification setting, and a receiver with the decrypted URL.
-func (s *Server) notifyReceiver() (set fsm.Notify, to notify.Receiver, err error) {
-	m := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
-	m.View(func(v fsm.View) { set, to.Cluster = v.Notify(), v.ClusterID() })
+func (m *monitoring) notifyReceiver() (set fsm.Notify, to notify.Receiver, err error) {
+	machine := m.machineFor(m.stateWithoutLeader(Asked{Stale: true}))
+	machine.View(func(v fsm.View) { set, to.Cluster = v.Notify(), v.ClusterID() })
 	to.Format = set.Format
 	to.Dashboard = set.Dashboard
 	if set.Format == "" {
 		return set, to, nil
 	}
-	if to.URL, err = s.cluster.NotifyURL(m, set.URL); err != nil {
+	if to.URL, err = m.cluster.NotifyURL(machine, set.URL); err != nil {
 		err = fmt.Errorf("cannot decrypt the URL: %w", err)
 	}
 	return set, to, err
@@ -99,42 +99,40 @@ func (s *Server) notifyReceiver() (set fsm.Notify, to notify.Receiver, err error
 
 // RunNotifier posts problems and sends heartbeats until ctx ends. own is the outbox on the disk of this node.
 func (s *Server) RunNotifier(ctx context.Context, own *notify.Outbox) error {
-	s.notifier.Cluster, s.notifier.Own, s.notifier.Log = notifierCluster{s}, own, s.log
-	var sending sync.WaitGroup
-	defer sending.Wait()
-	sending.Go(func() { s.heartbeats.Run(ctx, heartbeatCluster{s}) })
-	return s.notifier.Run(ctx)
+	return s.monitoring.runNotifier(ctx, own, s.Overview)
 }
 
+func (m *monitoring) runNotifier(ctx context.Context, own *notify.Outbox, overview overviewFunc) error {
+	m.notifier.Cluster, m.notifier.Own, m.notifier.Log = notifierCluster{m, overview}, own, m.log
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	sending.Go(func() { m.heartbeats.Run(ctx, leaderHeartbeat{m}) })
+	return m.notifier.Run(ctx)
+}
+
+// overviewFunc lists the problems that a reader with these rights may see.
+type overviewFunc func(context.Context, access.Rights) view.Overview
+
 // notifierCluster implements notify.Cluster.
-type notifierCluster struct{ s *Server }
+type notifierCluster struct {
+	m        *monitoring
+	overview overviewFunc
+}
 
 func (f notifierCluster) Leader() (known bool, term uint64) {
-	if f.s.cluster.Leads() {
-		return true, f.s.cluster.Term()
+	if f.m.cluster.Leads() {
+		return true, f.m.cluster.Term()
 	}
-	leader, _ := f.s.cluster.Leader()
+	leader, _ := f.m.cluster.Leader()
 	return leader != "", 0
 }
 
 func (f notifierCluster) StandsIn() bool {
-	return f.s.hasReplica() && f.s.leaderOrFirstVoter() == f.s.cfg.Self.ID
-}
-
-// leaderOrFirstVoter returns the id of the leader. If there is no leader, it returns the lowest id among
-// the reachable voters.
-func (s *Server) leaderOrFirstVoter() string {
-	f, k := s.gatherFacts(), s.stateWithoutLeader(Asked{Stale: true})
-	for _, id := range sortedKeys(f.peers) {
-		if f.leader == "" && f.peers[id].Voter && (k == nil || k.Alive[id]) {
-			return id
-		}
-	}
-	return f.leader
+	return f.m.hasReplica() && f.m.leaderOrFirstVoter() == f.m.self.ID
 }
 
 func (f notifierCluster) Setting() notify.Setting {
-	set, to, err := f.s.notifyReceiver()
+	set, to, err := f.m.notifyReceiver()
 	post := to.Post
 	if err != nil {
 		post = func(context.Context, []notify.Alert, time.Time) error { return err }
@@ -143,12 +141,12 @@ func (f notifierCluster) Setting() notify.Setting {
 }
 
 func (f notifierCluster) Overview(ctx context.Context) view.Overview {
-	o := f.s.Overview(ctx, access.Rights{Role: access.View})
+	o := f.overview(ctx, access.Rights{Role: access.View})
 	all := o.Problems
 	o.Problems = nil
 	for _, p := range all {
 		if p.Kind == view.NoQuorum { // it may be this node that is cut off
-			p.Node, p.Headline = f.s.cfg.Self.Name, p.Headline+" (as "+f.s.cfg.Self.Name+" sees it)"
+			p.Node, p.Headline = f.m.self.Name, p.Headline+" (as "+f.m.self.Name+" sees it)"
 		}
 		o.Problems = append(o.Problems, p)
 	}
@@ -156,6 +154,6 @@ func (f notifierCluster) Overview(ctx context.Context) view.Overview {
 }
 
 func (f notifierCluster) Save(ctx context.Context, version uint64, outbox string) error {
-	_, err := f.s.cluster.Submit(ctx, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Version: version, Outbox: outbox}})
+	_, err := f.m.cluster.Submit(ctx, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Version: version, Outbox: outbox}})
 	return err
 }

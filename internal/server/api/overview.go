@@ -63,7 +63,7 @@ func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[vi
 		return nil, err
 	}
 	if in.Fresh {
-		s.awaitUsage(ctx)
+		s.monitoring.awaitUsage(ctx)
 		s.overviews.mu.Lock()
 		s.overviews.at = time.Time{}
 		s.overviews.mu.Unlock()
@@ -77,7 +77,7 @@ func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[vi
 // above. It is computed on demand, at most four times a second. Do not modify the result, and do not
 // call Overview within a View.
 func (s *Server) Overview(ctx context.Context, rights access.Rights) view.Overview {
-	o := s.cachedOverview(rights.Tree, s.Usage(ctx, false, otherNodeTimeout))
+	o := s.cachedOverview(rights.Tree, s.monitoring.clusterUsage(ctx, false, otherNodeTimeout))
 	o.Problems = slices.Clone(o.Problems)
 	if rights.Role >= access.Operate {
 		s.addProgramOutput(ctx, o.Problems)
@@ -100,7 +100,7 @@ func (s *Server) cachedOverview(onlyTree string, usages []apitype.NodeUsage) vie
 	o, ok := c.byTree[onlyTree]
 	if !ok {
 		k := s.stateWithoutLeader(Asked{Stale: true})
-		r, now := s.collectReports(k), s.ClusterTime()
+		r, now := s.collectReports(k), s.clusterTime()
 		r.Tree, r.Nodes, r.Stores = onlyTree, nodeReports(usages), s.storeProblems(r.Leader, usages)
 		s.machineFor(k).View(func(v fsm.View) {
 			if k != nil { // the last known state may be ahead of the replica
@@ -111,17 +111,6 @@ func (s *Server) cachedOverview(onlyTree string, usages []apitype.NodeUsage) vie
 		c.byTree[onlyTree] = o
 	}
 	return o
-}
-
-// ClusterTime returns the cluster time. A node that does not lead adds the time since the last log
-// entry.
-func (s *Server) ClusterTime() time.Duration {
-	now := s.lastKnownClusterTime()
-	if !s.cluster.Leads() {
-		entry, _ := s.cluster.Ages()
-		now += entry
-	}
-	return now
 }
 
 // collectReports collects what this node knows in addition to the replicated state. It must not be called within a View.
@@ -186,7 +175,7 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	}
 	defer done()
 	machine := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
-	p, err := preview.DryRun(machine, a, rights.Tree, s.ClusterTime())
+	p, err := preview.DryRun(machine, a, rights.Tree, s.clusterTime())
 	if err != nil {
 		return p, s.toProblemFor(rights.Tree, err)
 	}

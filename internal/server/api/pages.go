@@ -50,7 +50,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	if c, err := r.Cookie(credentialCookie); err == nil && r.TLS != nil && r.Header.Get("Authorization") == "" {
 		r.Header.Set("Authorization", "Bearer "+c.Value)
 	}
-	s.admitPage(w, withClientCaller(r), s.capacity.fromClients)
+	s.admitPage(w, withClientCaller(r), s.admission.fromClients)
 }
 
 // admitPage serves a page within the capacity limits. A quarter of the streams is reserved for the
@@ -58,8 +58,8 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) {
 	// A caller without rights gets the anonymous share, and then a page that says how to log in.
 	need := routeRule{kind: local, role: access.View}
-	rights, err := s.rightsOnArrival(r, need, false)
-	sh, k := s.shareFor(r, from, rights, err), local
+	rights, err := s.admission.rightsOnArrival(r, need, false)
+	sh, k := s.admission.shareFor(r, from, rights, err), local
 	if r.URL.Path == web.LivePath {
 		k = follow
 		open := sh.pageStreams.Add(1)
@@ -70,7 +70,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 			return
 		}
 	}
-	s.serveWithinLimits(w, r, routeRule{kind: k}, sh, func(w http.ResponseWriter, j *bufferedRequest) {
+	s.admission.serveWithinLimits(w, r, routeRule{kind: k}, sh, func(w http.ResponseWriter, j *bufferedRequest) {
 		switch r := j.copyForLocal(j.r.Context()); {
 		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
 			s.loginBrowser(w, r)
@@ -79,7 +79,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 		case s.hasReplica():
 			s.servePageLocally(w, r)
 		case rights.Role < need.role:
-			web.Refuse(w, r, s.loginRequiredPage(r, s.checkRights(r, need, rights, err)))
+			web.Refuse(w, r, s.loginRequiredPage(r, s.admission.checkRights(r, need, rights, err)))
 		default:
 			s.forwardPageToLeader(w, j)
 		}
@@ -89,13 +89,13 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 // servePageLocally renders a page from this node's replica, so it also works without a quorum.
 func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
 	need := routeRule{kind: local, role: access.View}
-	rights, p := s.authorizeRequest(r, need)
+	rights, p := s.admission.authorizeRequest(r, need)
 	if p != nil {
 		web.Refuse(w, r, s.loginRequiredPage(r, p))
 		return
 	}
 	who := web.Viewer{Rights: rights, Unchanged: func() bool {
-		now, err := s.callerRights(r, need)
+		now, err := s.admission.callerRights(r, need)
 		return err == nil && now == rights && s.hasReplica()
 	}}
 	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), claimedNameKey{}, r.Header.Get(apitype.HeaderBy))), who)
@@ -105,7 +105,7 @@ func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
 func (s *Server) forwardPageToLeader(w http.ResponseWriter, j *bufferedRequest) {
 	why := "This node has no vote, so it has no copy of the state, and it finds no leader. Open the page on a node that votes"
 	if id, addr := s.cluster.Leader(); id != "" && j.r.Header.Get(headerForwarded) == "" {
-		v := s.forwardRequest(leaderPageWriter{w}, j, targetNode{id: id, addr: addr})
+		v := s.forwarding.forwardRequest(leaderPageWriter{w}, j, targetNode{id: id, addr: addr})
 		if v.done {
 			return
 		}
@@ -230,19 +230,19 @@ type pageSource struct{ *Server }
 
 func (s pageSource) Moment() web.Moment {
 	k := s.stateWithoutLeader(Asked{Stale: true})
-	return web.Moment{Machine: s.machineFor(k), Now: s.ClusterTime(), Reports: s.collectReports(k)}
+	return web.Moment{Machine: s.machineFor(k), Now: s.clusterTime(), Reports: s.collectReports(k)}
 }
 
 func (s pageSource) Usage(ctx context.Context, children bool) map[string]nodereport.Sample {
 	all := make(map[string]nodereport.Sample)
-	for _, u := range s.Server.Usage(ctx, children, pageUsageWait) {
+	for _, u := range s.monitoring.clusterUsage(ctx, children, pageUsageWait) {
 		all[u.ID] = u.Sample
 	}
 	return all
 }
 
 func (s pageSource) Traffic(ctx context.Context, treeName string, history bool) (urls []site.Traffic, err error) {
-	for _, sum := range s.sumTraffic(ctx, site.Query{Tree: treeName, History: history}) {
+	for _, sum := range s.monitoring.sumTraffic(ctx, site.Query{Tree: treeName, History: history}) {
 		urls = append(urls, *sum)
 	}
 	return urls, ctx.Err()
@@ -347,7 +347,7 @@ func (s *Server) callAPI(ctx context.Context, method, uri string, h http.Header,
 			err = errAnswerTooLong
 		}
 	}()
-	s.serveWithRetries(out, j)
+	s.forwarding.serveWithRetries(out, j)
 	if out.status == http.StatusOK {
 		return out.body, nil
 	}

@@ -52,7 +52,7 @@ func portAddress(a *tree.Address) apitype.PortAddress {
 }
 
 func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]apitype.Port], error) {
-	a, err := answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Port, error) {
+	a, err := s.answerRead(ctx, *in, func(p *stateReader) ([]apitype.Port, error) {
 		all, faults := []apitype.Port{}, p.portFaults()
 		p.eachAddress(func(t *core.Tree, a *tree.Address) { all = append(all, p.portStatus(t, a, faults)) })
 		return all, nil
@@ -69,9 +69,9 @@ func (s *Server) markNotReady(ctx context.Context, ports []apitype.Port) {
 	if len(ports) == 0 {
 		return
 	}
-	s.awaitUsage(ctx)
+	s.monitoring.awaitUsage(ctx)
 	notReady := make(map[apitype.PortBackend]bool)
-	for _, u := range s.Usage(ctx, false, 0) {
+	for _, u := range s.monitoring.clusterUsage(ctx, false, 0) {
 		for _, c := range u.Children {
 			if c.NoLongerReady() {
 				notReady[apitype.PortBackend{Path: c.Path, Node: u.Node, Status: tree.PhaseRunning}] = true
@@ -202,7 +202,7 @@ func (p *stateReader) portsOf(t *core.Tree, path string) (all []apitype.Port) {
 }
 
 func (s *Server) getTargets(ctx context.Context, in *targetsInput) (*answer[[]Target], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Target, error) {
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) ([]Target, error) {
 		all := []Target{}
 		p.eachAddress(func(t *core.Tree, a *tree.Address) {
 			if backends, wanted := t.Backends(a.Path); wanted && a.Protocol != tree.ProtocolUDP && cmp.Or(in.Port, a.Name) == a.Name {

@@ -59,13 +59,13 @@ var errorMappings = []struct {
 
 // toProblem converts an error into an answer. This is the only place where that happens. Node ids in the
 // text become names. An unknown error is reported as a bug in selfware.
-func (s *Server) toProblem(err error) *apitype.Problem {
+func (s *localState) toProblem(err error) *apitype.Problem {
 	return s.toProblemWithDefault(err, apitype.CodeInternal)
 }
 
 // toProblemFor is like toProblem, for a caller with rights for onlyTree. A Problem was written for its caller, and the
 // mistakes in a file quote only that file.
-func (s *Server) toProblemFor(onlyTree string, err error) *apitype.Problem {
+func (s *localState) toProblemFor(onlyTree string, err error) *apitype.Problem {
 	p := s.toProblem(hideCycle(onlyTree, err))
 	if _, isProblem := errors.AsType[*apitype.Problem](err); !isProblem && p.Errors == nil {
 		p.Detail = s.hideOtherPaths(onlyTree, p.Detail)
@@ -74,7 +74,7 @@ func (s *Server) toProblemFor(onlyTree string, err error) *apitype.Problem {
 }
 
 // toProblemWithDefault is like toProblem, but uses defaultCode for unknown errors.
-func (s *Server) toProblemWithDefault(err error, defaultCode string) *apitype.Problem {
+func (s *localState) toProblemWithDefault(err error, defaultCode string) *apitype.Problem {
 	if p, ok := errors.AsType[*apitype.Problem](err); ok {
 		return p
 	}

@@ -25,7 +25,7 @@ import (
 
 // ensureFresh ensures that a read sees everything acknowledged before it (P6), unless the client accepts
 // a stale answer.
-func (s *Server) ensureFresh(ctx context.Context, in Asked) error {
+func (s *localState) ensureFresh(ctx context.Context, in Asked) error {
 	if in.Stale {
 		return nil
 	}
@@ -33,17 +33,17 @@ func (s *Server) ensureFresh(ctx context.Context, in Asked) error {
 }
 
 // answerRead answers a read with the result of build, after making sure that the state is fresh enough.
-func answerRead[T any](ctx context.Context, s *Server, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
+func (s *localState) answerRead[T any](ctx context.Context, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
 	if err := s.ensureFresh(ctx, in); err != nil {
 		return nil, err
 	}
-	return answerFromState(s, in, build)
+	return s.answerFromState(in, build)
 }
 
 // answerLargeRead is like answerRead, for a read that covers all children. Such reads run one at a time,
 // so that the leader of a large cluster keeps a processor free, and nothing is computed for a client
 // that has given up.
-func answerLargeRead[T any](ctx context.Context, s *Server, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
+func (s *Server) answerLargeRead[T any](ctx context.Context, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
 	if err := s.ensureFresh(ctx, in); err != nil {
 		return nil, err
 	}
@@ -53,10 +53,10 @@ func answerLargeRead[T any](ctx context.Context, s *Server, in Asked, build func
 	}
 	defer done()
 	defer priority.RestSince(ctx, time.Now())
-	return answerFromState(s, in, build)
+	return s.answerFromState(in, build)
 }
 
-func answerFromState[T any](s *Server, in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
+func (s *localState) answerFromState[T any](in Asked, build func(*stateReader) (T, error)) (*answer[T], error) {
 	var a answer[T]
 	var err error
 	a.Index = s.readStateFor(in, func(p *stateReader) { a.Body, err = build(p) })
@@ -67,19 +67,19 @@ func answerFromState[T any](s *Server, in Asked, build func(*stateReader) (T, er
 }
 
 func (s *Server) getStatus(ctx context.Context, in *Asked) (*answer[apitype.Status], error) {
-	a, err := answerLargeRead(ctx, s, *in, func(p *stateReader) (apitype.Status, error) { return p.clusterStatus(), nil })
+	a, err := s.answerLargeRead(ctx, *in, func(p *stateReader) (apitype.Status, error) { return p.clusterStatus(), nil })
 	if err == nil {
-		s.addSleepToTrees(ctx, a.Body.Trees...)
+		s.monitoring.addSleepToTrees(ctx, a.Body.Trees...)
 	}
 	return a, err
 }
 
 func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]apitype.NodeStatus], error) {
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.NodeStatus, error) { return p.nodeStatuses(), nil })
+	return s.answerRead(ctx, *in, func(p *stateReader) ([]apitype.NodeStatus, error) { return p.nodeStatuses(), nil })
 }
 
 func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]apitype.TreeStatus], error) {
-	a, err := answerLargeRead(ctx, s, *in, func(p *stateReader) ([]apitype.TreeStatus, error) {
+	a, err := s.answerLargeRead(ctx, *in, func(p *stateReader) ([]apitype.TreeStatus, error) {
 		trees := p.treeStatuses()
 		for i := range trees {
 			trees[i].HasEncrypted = p.hasEncryptedValues(trees[i].Name)
@@ -87,13 +87,13 @@ func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]apitype.Tre
 		return trees, nil
 	})
 	if err == nil {
-		s.addSleepToTrees(ctx, a.Body...)
+		s.monitoring.addSleepToTrees(ctx, a.Body...)
 	}
 	return a, err
 }
 
 func (s *Server) getTree(ctx context.Context, in *treeNameInput) (*answer[apitype.TreeStatus], error) {
-	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.TreeStatus, error) {
+	a, err := s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.TreeStatus, error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
 			return apitype.TreeStatus{}, notFound("there is no tree %q", in.Name)
@@ -101,7 +101,7 @@ func (s *Server) getTree(ctx context.Context, in *treeNameInput) (*answer[apityp
 		return p.treeStatus(t, true), nil
 	})
 	if err == nil {
-		s.addSleepToTrees(ctx, a.Body)
+		s.monitoring.addSleepToTrees(ctx, a.Body)
 	}
 	return a, err
 }
@@ -122,7 +122,7 @@ func (s *Server) getSpec(ctx context.Context, in *treeNameInput) (*rawAnswer, er
 		return nil, notFound("there is no tree %q", in.Name)
 	}
 	shown := *old
-	if rights, _, err := s.lookUpRights(ctx, s.cluster.Machine()); err != nil || rights.Role < access.Admin || rights.Tree != "" {
+	if rights, _, err := s.admission.lookUpRights(ctx, s.cluster.Machine()); err != nil || rights.Role < access.Admin || rights.Tree != "" {
 		shown = spec.HideRepositoryPasswords(shown)
 	}
 	return &rawAnswer{Index: index, ContentType: "application/yaml", ETag: `"` + fsm.Tag(*old) + `"`, Body: spec.Format(shown)}, nil
@@ -238,7 +238,7 @@ type PathInput struct {
 
 func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[apitype.Why], error) {
 	reports := s.shipping.Reports()
-	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Why, error) {
+	a, err := s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.Why, error) {
 		w, err := p.explainChildState(in.Path)
 		w.Mirrors = s.newVolumeLister(p, reports).listMirrorsOf(in.Path)
 		if err == nil && mayReadTreeFiles(ctx) {
@@ -247,7 +247,7 @@ func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[apitype.Why
 		return w, err
 	})
 	if err == nil {
-		s.addSleep(ctx, &a.Body.Child)
+		s.monitoring.addSleep(ctx, &a.Body.Child)
 		s.markNotReady(ctx, a.Body.Ports)
 	}
 	return a, err
@@ -268,11 +268,11 @@ type epochInput struct {
 }
 
 func (s *Server) getEpoch(ctx context.Context, in *epochInput) (*answer[apitype.Epoch], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Epoch, error) { return p.currentEpoch(in.Path) })
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.Epoch, error) { return p.currentEpoch(in.Path) })
 }
 
 func (s *Server) getPeers(ctx context.Context, in *Asked) (*answer[[]apitype.Peer], error) {
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Peer, error) {
+	return s.answerRead(ctx, *in, func(p *stateReader) ([]apitype.Peer, error) {
 		list := []apitype.Peer{}
 		for _, id := range sortedKeys(p.peers) {
 			list = append(list, apitype.Peer{
@@ -335,28 +335,6 @@ type leaderlessState struct {
 	self   string
 	pids   map[string]int  // by path
 	asleep map[string]bool // by path
-}
-
-// stateWithoutLeader returns the state that a stale read shows while no leader is known. In all other
-// cases it returns nil.
-func (s *Server) stateWithoutLeader(in Asked) *leaderlessState {
-	if leader, _ := s.cluster.Leader(); !in.Stale || leader != "" {
-		return nil
-	}
-	k := &leaderlessState{LastKnown: s.node.LastKnown(), self: s.cfg.Self.ID, pids: make(map[string]int), asleep: s.listOwnSleepers()}
-	for _, p := range s.node.Live() {
-		k.pids[p.Name] = p.PID
-	}
-	return k
-}
-
-// machineFor returns the state machine to answer from: the last known state of a node without a leader,
-// or the node's replica if leaderless is nil.
-func (s *Server) machineFor(leaderless *leaderlessState) *fsm.Machine {
-	if leaderless != nil {
-		return leaderless.Machine
-	}
-	return s.cluster.Machine()
 }
 
 // correctLocalChild updates the status of a child on the answering node from the processes that really

@@ -71,7 +71,7 @@ func (s *Server) getPortHealth(ctx context.Context, in *portHealthInput) (*bareS
 	label := tree.UnpublishedLabel
 	if err != nil || a.Publish == 0 && !a.HasURL || a.Pool != "" {
 		r := &http.Request{Method: http.MethodGet}
-		rights, p := s.authorizeRequest(r.WithContext(ctx), routeRule{kind: local, role: access.View})
+		rights, p := s.admission.authorizeRequest(r.WithContext(ctx), routeRule{kind: local, role: access.View})
 		label = tree.TakenLabel
 		if p != nil {
 			return nil, p

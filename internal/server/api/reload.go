@@ -23,7 +23,7 @@ type reloadInput struct {
 }
 
 func (s *Server) getReloadable(ctx context.Context, in *PathInput) (*answer[[]apitype.Reloadable], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.Reloadable, error) { return p.listReloadable(in.Path) })
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) ([]apitype.Reloadable, error) { return p.listReloadable(in.Path) })
 }
 
 // listReloadable lists the workers at and below a path that can reload. It fails if there are none.

@@ -54,17 +54,17 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 	}
 	rule, _ := s.router.ruleFor(r)
 	if p := checkNamesInURL(r, rule); p != nil {
-		s.refuseUnadmitted(w, r, p)
+		s.admission.refuseUnadmitted(w, r, p)
 		return
 	}
 	dropInternalHeaders(r.Header)
 	r = withClientCaller(r)
-	defer s.recordRequestTime(rule.kind, time.Now())
-	sh := s.admitRequest(w, r, s.capacity.fromClients)
+	defer s.monitoring.recordRequestTime(rule.kind, time.Now())
+	sh := s.admission.admitRequest(w, r, s.admission.fromClients)
 	if sh == nil {
 		return
 	}
-	s.serveWithinLimits(w, r, rule, sh, func(w http.ResponseWriter, j *bufferedRequest) {
+	s.admission.serveWithinLimits(w, r, rule, sh, func(w http.ResponseWriter, j *bufferedRequest) {
 		if p := checkNamesInBody(j, rule); p != nil {
 			writeProblem(w, p)
 			return
@@ -72,7 +72,7 @@ func (s *Server) serveClient(w http.ResponseWriter, r *http.Request) {
 		if j.kind == write {
 			j.setRequestID(rule)
 		}
-		s.serveWithRetries(w, j)
+		s.forwarding.serveWithRetries(w, j)
 	})
 }
 
@@ -82,29 +82,29 @@ func (s *Server) serveNode(w http.ResponseWriter, r *http.Request) {
 	defer s.recoverPanic(w, r)
 	r = withForwardedCaller(r)
 	if web.Wants(r) {
-		s.admitPage(w, r, s.capacity.fromNodes)
+		s.admitPage(w, r, s.admission.fromNodes)
 		return
 	}
-	if sh := s.admitRequest(w, r, s.capacity.fromNodes); sh != nil {
+	if sh := s.admission.admitRequest(w, r, s.admission.fromNodes); sh != nil {
 		rule, _ := s.router.ruleFor(r)
-		s.serveWithinLimits(w, r, rule, sh, func(w http.ResponseWriter, j *bufferedRequest) {
-			s.inner.ServeHTTP(w, j.copyForLocal(j.r.Context()))
+		s.admission.serveWithinLimits(w, r, rule, sh, func(w http.ResponseWriter, j *bufferedRequest) {
+			s.admission.serveLocally(w, j.copyForLocal(j.r.Context()))
 		})
 	}
 }
 
 // serveWithinLimits runs a request within the time limits, and within its share's limits on number and
 // size.
-func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, rule routeRule, sh *share, do func(http.ResponseWriter, *bufferedRequest)) {
+func (a *admission) serveWithinLimits(w http.ResponseWriter, r *http.Request, rule routeRule, sh *share, do func(http.ResponseWriter, *bufferedRequest)) {
 	k := rule.kind
 	release, p := sh.reserveRequest(r, k)
 	if p != nil {
-		s.refuseUnadmitted(w, r, p)
+		a.refuseUnadmitted(w, r, p)
 		return
 	}
 	defer release()
 	defer keepConnection(r.Context(), sh.admin)()
-	ctx, cancel := s.setTimeLimits(w, r, k)
+	ctx, cancel := a.setTimeLimits(w, r, k)
 	defer cancel()
 	j := &bufferedRequest{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || rule.acceptsStale(r)}
 	if k == bulk {
@@ -133,7 +133,7 @@ func (k requestKind) canBeStale() bool { return k == read || k == follow || k ==
 
 // setTimeLimits sets the deadlines of a request and returns its context. A stream ends when the server
 // stops.
-func (s *Server) setTimeLimits(w http.ResponseWriter, r *http.Request, k requestKind) (context.Context, context.CancelFunc) {
+func (a *admission) setTimeLimits(w http.ResponseWriter, r *http.Request, k requestKind) (context.Context, context.CancelFunc) {
 	rc := http.NewResponseController(w)
 	if k.isLongLived() {
 		_ = rc.SetWriteDeadline(time.Now().Add(writeTimeout)) // extended with each write
@@ -141,14 +141,14 @@ func (s *Server) setTimeLimits(w http.ResponseWriter, r *http.Request, k request
 			_ = rc.SetWriteDeadline(time.Time{}) // the answer may come late
 		}
 		ctx, cancel := context.WithCancel(r.Context())
-		stop := context.AfterFunc(s.stopping, cancel)
+		stop := context.AfterFunc(a.stopping, cancel)
 		return ctx, func() { stop(); cancel() }
 	}
-	limit := s.cfg.HoldFor + answerTimeout
+	limit := a.holdFor + answerTimeout
 	if k == restore {
-		limit = s.cfg.HoldFor + restoreTimeout
+		limit = a.holdFor + restoreTimeout
 	} else if isContainerTrial(r) {
-		limit = s.cfg.HoldFor + containerTrialTimeout
+		limit = a.holdFor + containerTrialTimeout
 	}
 	_ = rc.SetWriteDeadline(time.Now().Add(limit + bodyTimeout)) // some writers have no deadline
 	return context.WithTimeout(r.Context(), limit)
@@ -264,7 +264,7 @@ func (s *Server) recoverPanic(w http.ResponseWriter, r *http.Request) {
 }
 
 // setCommonHeaders sets the headers that every answer of this node's API has.
-func (s *Server) setCommonHeaders(h http.Header) {
+func (s *localState) setCommonHeaders(h http.Header) {
 	h.Set(apitype.HeaderIndex, fmt.Sprint(s.replicaIndex()))
 	h.Set(apitype.HeaderLevel, fmt.Sprint(release.Level))
 	h.Set("Cache-Control", "no-store")
@@ -276,14 +276,14 @@ func noSuchRoute(r *http.Request) *apitype.Problem {
 }
 
 // serveLocally answers a request at this node.
-func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
-	s.setCommonHeaders(w.Header())
-	need, hasRoute := s.router.ruleFor(r)
+func (a *admission) serveLocally(w http.ResponseWriter, r *http.Request) {
+	a.setCommonHeaders(w.Header())
+	need, hasRoute := a.router.ruleFor(r)
 	if !hasRoute {
 		writeProblem(w, noSuchRoute(r))
 		return
 	}
-	rights, p := s.authorizeRequest(r, need)
+	rights, p := a.authorizeRequest(r, need)
 	if p != nil {
 		writeProblem(w, p)
 		return
@@ -293,7 +293,7 @@ func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 	watched := requestInfoOf(ctx).here && r.Header.Get(headerForwarded) != "" // by the node that forwards it
 	if need.kind.isLongLived() && rights.Granted && !watched {
 		var end context.CancelFunc
-		ctx, end = s.cancelOnRightsChange(ctx, rights)
+		ctx, end = a.cancelOnRightsChange(ctx, rights)
 		defer end()
 	}
 	if !need.kind.isLongLived() {
@@ -302,7 +302,7 @@ func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 	if rights.Role == access.View {
 		w = outputRedactor{w}
 	}
-	s.router.mux.ServeHTTP(w, r.WithContext(ctx))
+	a.router.mux.ServeHTTP(w, r.WithContext(ctx))
 }
 
 // requestKind determines which node answers a request, and whether the request may be repeated.

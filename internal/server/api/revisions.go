@@ -23,7 +23,7 @@ func mayReadTreeFiles(ctx context.Context) bool {
 
 // getVersions lists the stored revisions of a tree file, the current revision first.
 func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]apitype.FileVersion], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.FileVersion, error) {
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) ([]apitype.FileVersion, error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
 			return nil, notFound("there is no tree %q", in.Name)
@@ -119,7 +119,7 @@ type diffInput struct {
 
 func (s *Server) getRevisionDiff(ctx context.Context, in *diffInput) (*answer[apitype.RevisionDiff], error) {
 	var from, to *tree.Spec
-	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (d apitype.RevisionDiff, err error) {
+	a, err := s.answerRead(ctx, in.Asked, func(p *stateReader) (d apitype.RevisionDiff, err error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
 			return d, notFound("there is no tree %q", in.Name)

@@ -22,13 +22,6 @@ import (
 // This file decides who may do what. The node that answers a request decides, from the replicated state
 // at that moment. Each node that the request passes through has already checked it (admit.go).
 
-// authState is the part of Server that checks callers.
-type authState struct {
-	recency    replicaRecency
-	failures   failureLimiter
-	usedGrants chan string // names of grants whose use is still to be recorded
-}
-
 // requestInfo is what a handler knows about its request besides the input.
 type requestInfo struct {
 	// here is true if this node must answer from its own data (headerHere).
@@ -48,53 +41,53 @@ func requestInfoOf(ctx context.Context) requestInfo {
 
 // authorizeRequest returns the rights of a request's caller, and a refusal if they are not enough for
 // the route.
-func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Rights, *apitype.Problem) {
+func (a *admission) authorizeRequest(r *http.Request, need routeRule) (access.Rights, *apitype.Problem) {
 	if need.role == access.None {
 		return access.Rights{}, nil
 	}
-	rights, err := s.callerRights(r, need)
-	return rights, s.checkRights(r, need, rights, err)
+	rights, err := a.callerRights(r, need)
+	return rights, a.checkRights(r, need, rights, err)
 }
 
 // checkRights returns the refusal for a caller whose rights are not enough for a route, or could not be
 // determined (err). It returns nil if the caller may use the route.
-func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Rights, err error) *apitype.Problem {
+func (a *admission) checkRights(r *http.Request, need routeRule, rights access.Rights, err error) *apitype.Problem {
 	wrongCredential := errors.Is(err, access.ErrUnknown) || errors.Is(err, access.ErrClear)
 	switch {
-	case wrongCredential && !s.cfg.Worker: // a worker node does not pass on credentials that come in clear
-		return s.refuseCredential(r.Context(), rights, err)
+	case wrongCredential && !a.isWorker: // a worker node does not pass on credentials that come in clear
+		return a.refuseCredential(r.Context(), rights, err)
 	case err != nil && !wrongCredential:
-		return s.toProblem(err)
+		return a.toProblem(err)
 	case rights.Role >= need.role:
 		return nil
-	case rights.Role == access.None && (s.cfg.Worker || r.Header.Get("Via") == viaWorker):
+	case rights.Role == access.None && (a.isWorker || r.Header.Get("Via") == viaWorker):
 		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized,
 			"this is a worker node, where nobody has rights without a login, not even root: ask another node, or run `selfware-node access add NAME` there")
 	case rights.Role == access.None:
 		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized, loginRequiredText)
 	}
-	return s.refuseRole(r.Context(), rights, need)
+	return a.refuseRole(r.Context(), rights, need)
 }
 
 const loginRequiredText = "this cluster requires a login: run `selfware-node access add NAME` as root on a node, then run the `selfware-node login` command that it prints here; " +
 	"a script sends a credential (`access add NAME --print`) in the Authorization header"
 
 // callerRights returns the rights of a request's caller, from the source that suits the kind of request.
-func (s *Server) callerRights(r *http.Request, need routeRule) (rights access.Rights, err error) {
+func (a *admission) callerRights(r *http.Request, need routeRule) (rights access.Rights, err error) {
 	if given := r.Header.Get(headerHere); given != "" { // the leader has decided
 		return parseRightsHeader(given), nil
 	}
 	answeredHere := need.kind == local || need.kind == tunnel
 	switch {
-	case answeredHere && !s.hasReplica():
+	case answeredHere && !a.hasReplica():
 		if c := callerOf(r.Context()); c.Credential == nil && (c.Root || c.Account != "") {
 			return access.Of(nil, c, 0)
 		}
-		return s.rightsFromLeader(r.Context())
+		return a.rightsFromLeader(r.Context())
 	case answeredHere || need.acceptsStale(r):
-		return s.rightsFromReplica(r.Context())
-	case s.cluster.Leads():
-		return s.rightsFromState(r.Context(), s.cluster.Machine())
+		return a.rightsFromReplica(r.Context())
+	case a.cluster.Leads():
+		return a.rightsFromState(r.Context(), a.cluster.Machine())
 	}
 	return rights, cluster.ErrNotLeader
 }
@@ -110,11 +103,11 @@ func parseRightsHeader(header string) (rights access.Rights) {
 
 // rightsFromState returns the rights that a state gives to a caller. On the leader it also queues the
 // use of the grant for recording.
-func (s *Server) rightsFromState(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
-	rights, noteUse, err := s.lookUpRights(ctx, m)
-	if noteUse && s.cluster.Leads() {
+func (a *admission) rightsFromState(ctx context.Context, m *fsm.Machine) (access.Rights, error) {
+	rights, noteUse, err := a.lookUpRights(ctx, m)
+	if noteUse && a.cluster.Leads() {
 		select {
-		case s.auth.usedGrants <- rights.Name:
+		case a.usedGrants <- rights.Name:
 		default: // the next request tries again
 		}
 	}
@@ -123,13 +116,13 @@ func (s *Server) rightsFromState(ctx context.Context, m *fsm.Machine) (access.Ri
 
 // lookUpRights returns the rights that a state gives to a caller, and whether the use of its grant
 // should be recorded now.
-func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights access.Rights, noteUse bool, err error) {
-	var a fsm.Access
+func (a *admission) lookUpRights(ctx context.Context, m *fsm.Machine) (rights access.Rights, noteUse bool, err error) {
+	var stored fsm.Access
 	var now time.Duration
-	m.View(func(v fsm.View) { a, now = *v.Access(), v.Clock() })
-	now = max(now, s.cluster.Now())
-	rights, err = access.Of(a.Grants, callerOf(ctx), now)
-	return rights, rights.Granted && shouldRecordGrantUse(a.Grants, rights.Name, now), err
+	m.View(func(v fsm.View) { stored, now = *v.Access(), v.Clock() })
+	now = max(now, a.cluster.Now())
+	rights, err = access.Of(stored.Grants, callerOf(ctx), now)
+	return rights, rights.Granted && shouldRecordGrantUse(stored.Grants, rights.Name, now), err
 }
 
 // grantUseInterval is how often the use of a grant is recorded.
@@ -140,43 +133,43 @@ func shouldRecordGrantUse(grants []access.Grant, name string, now time.Duration)
 }
 
 // recordGrantUses writes the use of grants to the log, until the server stops.
-func (s *Server) recordGrantUses() {
+func (a *admission) recordGrantUses() {
 	for {
 		select {
-		case name := <-s.auth.usedGrants:
+		case name := <-a.usedGrants:
 			var grants []access.Grant
-			s.cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
-			if !shouldRecordGrantUse(grants, name, s.lastKnownClusterTime()) {
+			a.cluster.Machine().View(func(v fsm.View) { grants = v.Access().Grants })
+			if !shouldRecordGrantUse(grants, name, a.lastKnownClusterTime()) {
 				continue
 			}
 			cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: []string{name}}}
-			if _, err := s.cluster.Submit(s.stopping, cmd); err != nil {
-				s.log.Debug("cannot note the use of a grant", "name", name, "why", err)
+			if _, err := a.cluster.Submit(a.stopping, cmd); err != nil {
+				a.log.Debug("cannot note the use of a grant", "name", name, "why", err)
 			}
-		case <-s.stopping.Done():
+		case <-a.stopping.Done():
 			return
 		}
 	}
 }
 
 // refuseCredential returns the answer to an invalid credential.
-func (s *Server) refuseCredential(ctx context.Context, rights access.Rights, why error) *apitype.Problem {
-	if p := s.countWrongCredential(callerOf(ctx), rights, why); p != nil {
+func (a *admission) refuseCredential(ctx context.Context, rights access.Rights, why error) *apitype.Problem {
+	if p := a.countWrongCredential(callerOf(ctx), rights, why); p != nil {
 		return p
 	}
 	if errors.Is(why, access.ErrClear) {
-		return s.refuseClearCredential(ctx)
+		return a.refuseClearCredential(ctx)
 	}
-	return s.refuseExpiredCredential(ctx)
+	return a.refuseExpiredCredential(ctx)
 }
 
 // countWrongCredential logs an invalid credential. For an address that sends too many, it returns status 429 instead.
-func (s *Server) countWrongCredential(c access.Caller, rights access.Rights, why error) *apitype.Problem {
-	if !s.auth.failures.allowFailure(c.Address, time.Now()) {
+func (a *admission) countWrongCredential(c access.Caller, rights access.Rights, why error) *apitype.Problem {
+	if !a.failures.allowFailure(c.Address, time.Now()) {
 		metrics.LimitCredentials.Reached()
 		return newProblem(http.StatusTooManyRequests, apitype.CodeBusy, "too many credentials from this address were wrong: wait a second")
 	}
-	s.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)
+	a.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)
 	return nil
 }
 
@@ -185,7 +178,7 @@ const rightsRecheckInterval = 400 * time.Millisecond
 
 // cancelOnRightsChange returns a context for a stream. It ends when the rights of the caller change, or
 // when the rights of a remote caller can no longer be confirmed.
-func (s *Server) cancelOnRightsChange(ctx context.Context, had access.Rights) (context.Context, context.CancelFunc) {
+func (a *admission) cancelOnRightsChange(ctx context.Context, had access.Rights) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() {
@@ -198,13 +191,13 @@ func (s *Server) cancelOnRightsChange(ctx context.Context, had access.Rights) (c
 			case <-ctx.Done():
 				return
 			}
-			has, err := s.recheckRights(ctx, confirmed.Add(trustWithoutLeader))
+			has, err := a.recheckRights(ctx, confirmed.Add(trustWithoutLeader))
 			switch {
 			case err == nil && has == had:
 				confirmed = time.Now()
 			case err == nil, errors.Is(err, access.ErrUnknown):
 				return
-			case isRemote(callerOf(ctx)) && (s.hasReplica() || time.Since(confirmed) >= trustWithoutLeader):
+			case isRemote(callerOf(ctx)) && (a.hasReplica() || time.Since(confirmed) >= trustWithoutLeader):
 				return // a voter has already applied trustWithoutLeader to its replica
 			}
 		}
@@ -214,26 +207,26 @@ func (s *Server) cancelOnRightsChange(ctx context.Context, had access.Rights) (c
 
 // recheckRights returns the present rights of a stream's caller. A voter that gets no answer from the leader
 // uses its replica. A query about a remote caller ends at the deadline.
-func (s *Server) recheckRights(ctx context.Context, deadline time.Time) (access.Rights, error) {
+func (a *admission) recheckRights(ctx context.Context, deadline time.Time) (access.Rights, error) {
 	query := ctx
 	if isRemote(callerOf(ctx)) {
 		var cancel context.CancelFunc
 		query, cancel = context.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
-	rights, err := s.rightsFromLeader(query)
-	if err == nil || errors.Is(err, access.ErrUnknown) || !s.hasReplica() {
+	rights, err := a.rightsFromLeader(query)
+	if err == nil || errors.Is(err, access.ErrUnknown) || !a.hasReplica() {
 		return rights, err
 	}
-	return s.rightsFromReplica(ctx)
+	return a.rightsFromReplica(ctx)
 }
 
 // rightsFromLeader returns the rights that the leader gives to the caller of ctx.
-func (s *Server) rightsFromLeader(ctx context.Context) (access.Rights, error) {
-	if s.cluster.Leads() {
-		return s.rightsFromState(ctx, s.cluster.Machine())
+func (a *admission) rightsFromLeader(ctx context.Context) (access.Rights, error) {
+	if a.cluster.Leads() {
+		return a.rightsFromState(ctx, a.cluster.Machine())
 	}
-	rights, _, err := s.askLeaderForRights(ctx)
+	rights, _, err := a.askLeaderForRights(ctx)
 	switch c := callerOf(ctx); {
 	case err != nil, rights.Granted, c.Credential == nil:
 		return rights, err
@@ -246,8 +239,8 @@ func (s *Server) rightsFromLeader(ctx context.Context) (access.Rights, error) {
 var errLeaderBusy = fmt.Errorf("cannot ask the leader for your rights: %w", cluster.ErrBusy)
 
 // askLeaderForRights asks the leader for the rights of the caller of ctx. It also returns the leader's log index.
-func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, index uint64, err error) {
-	rights, header, err := s.fetchLoginFromLeader(ctx)
+func (a *admission) askLeaderForRights(ctx context.Context) (rights access.Rights, index uint64, err error) {
+	rights, header, err := a.fetchLoginFromLeader(ctx)
 	if err != nil {
 		return rights, 0, err
 	}
@@ -256,35 +249,35 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 }
 
 // fetchLoginFromLeader returns the leader's answer to GET /v1/login, for the caller of ctx.
-func (s *Server) fetchLoginFromLeader(ctx context.Context) (rights access.Rights, header http.Header, err error) {
-	id, addr := s.cluster.Leader()
-	if id == "" || id == s.cfg.Self.ID {
+func (a *admission) fetchLoginFromLeader(ctx context.Context) (rights access.Rights, header http.Header, err error) {
+	id, addr := a.cluster.Leader()
+	if id == "" || id == a.self.ID {
 		return rights, nil, cluster.ErrNotLeader
 	}
-	s.otherNodes.addrs.Store(id, addr)
+	a.otherNodes.addrs.Store(id, addr)
 	var watch sync.WaitGroup
 	defer watch.Wait()
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout)
 	defer cancel()
-	watch.Go(func() { s.watchLeader(ctx, func(error) { cancel() }, id, nil, false) })
+	watch.Go(func() { a.watchLeader(ctx, func(error) { cancel() }, id, nil, false) })
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "/v1/login", nil)
 	if err != nil {
 		return rights, nil, err
 	}
-	r, err = (&bufferedRequest{r: r}).copyForNode(ctx, s.cfg.Self.ID, id)
+	r, err = (&bufferedRequest{r: r}).copyForNode(ctx, a.self.ID, id)
 	if err != nil {
 		return rights, nil, err
 	}
-	res, err := s.otherNodes.transport.RoundTrip(r)
+	res, err := a.otherNodes.transport.RoundTrip(r)
 	if err != nil {
-		return rights, nil, s.unreachableProblem(id, err)
+		return rights, nil, a.unreachableProblem(id, err)
 	}
 	defer res.Body.Close()
 	if res.Header.Get(apitype.HeaderCode) == apitype.CodeBusy {
 		return rights, nil, errLeaderBusy
 	}
 	if res.Header.Get(apitype.HeaderIndex) == "" || res.StatusCode != http.StatusOK {
-		return rights, nil, s.unreachableProblem(id, fmt.Errorf("it answers %s", res.Status))
+		return rights, nil, a.unreachableProblem(id, fmt.Errorf("it answers %s", res.Status))
 	}
 	err = json.NewDecoder(res.Body).Decode(&rights)
 	return rights, res.Header, err
@@ -341,80 +334,80 @@ func isRemote(c access.Caller) bool {
 
 // rightsFromReplica returns the rights that this node's replica gives to a caller. Remote callers get none
 // from a replica that may be out of date.
-func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
+func (a *admission) rightsFromReplica(ctx context.Context) (access.Rights, error) {
 	var isReplaying bool // a node with keys has been in a closed cluster, so its replica still lacks the grants
 	judge := func() (access.Rights, error) {
-		m := s.machineFor(s.stateWithoutLeader(Asked{Stale: true}))
-		m.View(func(v fsm.View) { isReplaying = !v.Access().Closed && s.node.HasKeys() })
-		return s.rightsFromState(ctx, m)
+		m := a.machineFor(a.stateWithoutLeader(Asked{Stale: true}))
+		m.View(func(v fsm.View) { isReplaying = !v.Access().Closed && a.node.HasKeys() })
+		return a.rightsFromState(ctx, m)
 	}
 	rights, err := judge()
 	c := callerOf(ctx)
 	switch {
 	case isLocalRoot(c), !isReplaying && !(rights.Granted && isRemote(c)):
 		return rights, err
-	case s.replicaIsRecent(ctx):
+	case a.replicaIsRecent(ctx):
 		return judge() // the replica may have caught up meanwhile
 	case !isRemote(c):
 		return access.Of(nil, c, 0)
 	}
 	return access.Rights{}, newProblem(http.StatusServiceUnavailable, apitype.CodeNoLeader, fmt.Sprintf(
 		"node %s has not been up to date with a leader in the last %v, so it cannot tell whether your access is still valid; "+
-			"ask another node, or run the command as root on this node's machine", s.cfg.Self.Name, trustWithoutLeader))
+			"ask another node, or run the command as root on this node's machine", a.self.Name, trustWithoutLeader))
 }
 
 // replicaIsRecent reports whether the replica was up to date within trustWithoutLeader.
-func (s *Server) replicaIsRecent(ctx context.Context) bool {
-	if s.cluster.Leads() {
-		s.auth.recency.markUpToDate(time.Now())
+func (a *admission) replicaIsRecent(ctx context.Context) bool {
+	if a.cluster.Leads() {
+		a.recency.markUpToDate(time.Now())
 		return true
 	}
-	age, behind := s.auth.recency.ageAndBehind()
+	age, behind := a.recency.ageAndBehind()
 	if age > compareAfter {
-		s.compareWithLeader(ctx)
-		age, behind = s.auth.recency.ageAndBehind()
+		a.compareWithLeader(ctx)
+		age, behind = a.recency.ageAndBehind()
 	}
 	switch {
 	case age < trustWithoutLeader:
 		return true
-	case behind, time.Since(s.auth.recency.started) < trustWithoutLeader:
+	case behind, time.Since(a.recency.started) < trustWithoutLeader:
 		return false
 	}
 	// Comparisons are only made on demand, so there may have been none before an election began.
-	_, sinceLeader := s.cluster.Ages()
+	_, sinceLeader := a.cluster.Ages()
 	return sinceLeader > 0 && sinceLeader < trustWithoutLeader
 }
 
 // compareWithLeader asks the leader for its log index, waits until the replica has reached it, and records
 // the result. Callers that arrive during a comparison share its result.
-func (s *Server) compareWithLeader(ctx context.Context) {
-	if leader, _ := s.cluster.Leader(); leader == "" {
+func (a *admission) compareWithLeader(ctx context.Context) {
+	if leader, _ := a.cluster.Leader(); leader == "" {
 		return
 	}
-	release, err := acquireSlot(ctx, s.auth.recency.comparing)
+	release, err := acquireSlot(ctx, a.recency.comparing)
 	if err != nil {
 		return
 	}
 	defer release()
-	if time.Since(s.auth.recency.compared) < comparePause {
+	if time.Since(a.recency.compared) < comparePause {
 		return
 	}
-	defer func() { s.auth.recency.compared = time.Now() }()
-	ctx, cancel := context.WithTimeout(s.stopping, compareTimeout)
+	defer func() { a.recency.compared = time.Now() }()
+	ctx, cancel := context.WithTimeout(a.stopping, compareTimeout)
 	defer cancel()
 	asked := time.Now()
 	asNode := context.WithValue(ctx, callerKey{}, func() access.Caller { return access.Caller{Root: true} })
-	_, index, err := s.askLeaderForRights(asNode)
+	_, index, err := a.askLeaderForRights(asNode)
 	if err != nil {
 		return
 	}
-	for changed := s.cluster.Watch(); s.replicaIndex() < index; changed = s.cluster.Watch() {
+	for changed := a.cluster.Watch(); a.replicaIndex() < index; changed = a.cluster.Watch() {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			s.auth.recency.markBehind()
+			a.recency.markBehind()
 			return
 		}
 	}
-	s.auth.recency.markUpToDate(asked)
+	a.recency.markUpToDate(asked)
 }

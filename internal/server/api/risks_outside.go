@@ -63,7 +63,7 @@ func (s *Server) checkNoStrandedCopies(nameOrID string) error {
 	}
 	var risks risk.List
 	lines := []string{"cannot let " + leaver.Name + " leave: it may have the only copy of some data."}
-	for _, n := range s.fetchUsage(&leaver, false).Notices {
+	for _, n := range s.monitoring.fetchUsage(&leaver, false).Notices {
 		if n.Kind == notice.StrandedDataKept {
 			risks.AddHarmful(risk.StrandedCopy, leaver.Name+" has a stranded copy of "+n.Subject+" in "+n.Detail,
 				"import or save what you need, and delete that copy, as `"+cmdline.Format("status")+"` shows")

@@ -180,7 +180,7 @@ func (s *Server) addChildRoutes(g routeGroup) {
 		summary: "Cancel the runs of a backup that are under way"})
 	g.add("GET /v1/runs/{number}", read, access.Operate, s.getRun, route{id: "run",
 		summary: "Get one run of a job"})
-	g.add("GET /v1/requests", read, access.Operate, s.getRequests, route{id: "requests", filtersSentEmpty: []string{"node"},
+	g.add("GET /v1/requests", read, access.Operate, s.monitoring.getRequests, route{id: "requests", filtersSentEmpty: []string{"node"},
 		summary: "Get the last requests for the URLs of a child or a tree, from all nodes"})
 }
 
@@ -258,32 +258,32 @@ func (s *Server) addPortRoutes(g routeGroup) {
 }
 
 func (s *Server) addMonitoringRoutes(g routeGroup) {
-	g.add("GET /metrics", local, access.View, s.getNodeMetrics, route{id: "metrics",
+	g.add("GET /metrics", local, access.View, s.monitoring.getNodeMetrics, route{id: "metrics",
 		summary:  "Get the metrics of this node and its children",
 		response: rawResponse("text/plain", "The metrics")})
 	g.add("GET /metrics/cluster", local, access.View, s.getClusterMetrics, route{id: "cluster-metrics",
 		summary:  "Get the metrics of the cluster from this node's copy of the state, even without a leader",
 		response: rawResponse("text/plain", "The metrics")})
-	g.add("GET /v1/scrape", local, access.View, s.getScrapeTargets, route{id: "scrape",
+	g.add("GET /v1/scrape", local, access.View, s.monitoring.getScrapeTargets, route{id: "scrape",
 		summary: "List all metrics endpoints, for http_sd_configs of Prometheus"})
-	g.add("GET /v1/notify", read, access.Admin, s.getNotify, route{id: "notify",
+	g.add("GET /v1/notify", read, access.Admin, s.monitoring.getNotify, route{id: "notify",
 		summary: "Get the receiver of notifications, and the state of delivery"})
 	g.add("PUT /v1/notify", write, access.Admin, s.setNotify, route{id: "set-notify", risk: purpose, secretBody: true,
 		summary: "Post to a URL when a serious problem begins and when it ends"})
 	g.add("DELETE /v1/notify", write, access.Admin, s.removeNotify, route{id: "remove-notify", risk: harmless, secretBody: true,
 		summary: "Turn notifications off and delete the URL"})
-	g.add("POST /v1/notify/test", once, access.Admin, s.testNotify, route{id: "test-notify", risk: harmless,
+	g.add("POST /v1/notify/test", once, access.Admin, s.monitoring.testNotify, route{id: "test-notify", risk: harmless,
 		summary: "Post a test message from the leader"})
 	g.add("PUT /v1/notify/heartbeat", write, access.Admin, s.setHeartbeat, route{id: "set-heartbeat", risk: purpose, secretBody: true,
 		summary: "Make the leader request a URL every minute"})
 	g.add("DELETE /v1/notify/heartbeat", write, access.Admin, s.removeHeartbeat, route{id: "remove-heartbeat", risk: harmless, secretBody: true,
 		summary: "Turn the heartbeat off and delete its URL"})
-	g.add("GET /v1/traffic", read, access.View, s.getTraffic, route{id: "traffic",
+	g.add("GET /v1/traffic", read, access.View, s.monitoring.getTraffic, route{id: "traffic",
 		summary: "Count the requests for each URL, with their errors and latencies"})
 	g.add("GET /v1/usage", read, access.View, s.getUsage, route{id: "usage", filtersSentEmpty: []string{"path"},
 		summary:     "Get the CPU and memory use of nodes and their children",
 		description: "The figures come from the nodes that are alive, and may be some seconds old."})
-	g.add("GET /v1/usage/history", read, access.View, s.getUsageHistory, route{id: "usage-history",
+	g.add("GET /v1/usage/history", read, access.View, s.monitoring.getUsageHistory, route{id: "usage-history",
 		summary:     "Get the CPU and memory use of a worker or a node in the last hour",
 		description: "Give either path or node. For a worker, the answer has an entry for each node on which it has recently run."})
 }

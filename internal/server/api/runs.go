@@ -92,7 +92,7 @@ func (s *Server) checkJobArgsAllowed(rights access.Rights, path string) (tag str
 }
 
 func (s *Server) getRun(ctx context.Context, in *runInput) (*answer[apitype.JobRun], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.JobRun, error) {
+	return s.answerRead(ctx, in.Asked, func(p *stateReader) (apitype.JobRun, error) {
 		return p.findRun(in.Path, func(r tree.JobRun) bool { return r.Number == in.Number })
 	})
 }

@@ -30,7 +30,7 @@ type secretValuesInput struct {
 }
 
 func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]apitype.Secret], error) {
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Secret, error) {
+	return s.answerRead(ctx, *in, func(p *stateReader) ([]apitype.Secret, error) {
 		all := []apitype.Secret{}
 		for _, x := range p.v.Secrets() {
 			if !in.mayShow(x.Name) || tree.IsEncryptedName(x.Name) {

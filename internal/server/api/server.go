@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -21,21 +20,22 @@ import (
 
 // Server is the API of one node. Create it with New; Run serves it.
 type Server struct {
+	localState
 	cfg      Config
-	cluster  Cluster
-	node     LocalNode
 	shipping *leader.Coordinator // distributes files and moves volumes
 	log      *slog.Logger
 	hosts    map[string]bool
 
 	router router
 	huma   huma.API
-	inner  http.Handler // answers on this node, or redirects to another node
 
-	monitoring
+	// These parts have no pointer to the Server.
+	otherNodes *otherNodes
+	admission  *admission
+	forwarding *forwarding
+	monitoring *monitoring
+
 	capacity     capacity
-	auth         authState
-	otherNodes   otherNodes
 	pages        *web.Dashboard
 	overviews    overviewCache
 	examinations examinations
@@ -57,24 +57,22 @@ func New(cluster Cluster, node LocalNode, shipping *leader.Coordinator, cfg Conf
 	}
 	cfg.setDefaults()
 	s := &Server{
-		cfg: cfg, cluster: cluster, node: node, shipping: shipping,
+		localState: localState{self: cfg.Self, cluster: cluster, node: node, relay: cfg.Relay}, cfg: cfg, shipping: shipping,
 		log: cfg.Logger, hosts: make(map[string]bool), router: router{http.NewServeMux(), make(map[string]routeRule)},
-		capacity: newCapacity(cfg.MaxStreams), riskLocks: newTreeLocks(),
-		auth: authState{
-			recency:    replicaRecency{started: time.Now(), comparing: make(chan struct{}, 1)},
-			usedGrants: make(chan string, 16),
-		},
+		capacity: newCapacity(), riskLocks: newTreeLocks(),
 	}
 	for _, name := range append([]string{"localhost", cfg.Self.Name}, cfg.Hosts...) {
 		s.hosts[strings.ToLower(name)] = true
 	}
 	s.stopping, s.stopStreams = context.WithCancel(context.Background())
-	s.otherNodes.transport = newNodeTransport(s.dialNode)
+	s.otherNodes = newOtherNodes(cluster)
+	s.admission = newAdmission(s.stopping, s.localState, s.router, s.otherNodes, cfg)
+	s.forwarding = newForwarding(s.stopping, s.localState, s.admission, s.otherNodes, cfg)
+	s.monitoring = newMonitoring(s.stopping, s.localState, s.otherNodes, cfg)
 	s.pages = web.New(pageSource{s})
-	s.judge, s.claimingURLs = judge.New(cluster, judgedRelays{s}, s.ClusterTime), make(chan struct{}, 1)
+	s.judge, s.claimingURLs = judge.New(cluster, judgedRelays{s.monitoring}, s.clusterTime), make(chan struct{}, 1)
 	s.setUpHuma()
 	s.addAllRoutes()
-	s.inner = http.HandlerFunc(s.serveLocally)
 	return s, nil
 }
 
@@ -120,8 +118,8 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	}
 	serve(s.serveNode, s.cluster.HTTP(), maxConns)
 	serve(withTLSState(s.serveProxiedClient), s.withOptionalTLS(s.cluster.PassedOn()), maxSparePerWorker)
-	s.wg.Go(s.recordGrantUses)
-	s.wg.Go(s.recordUsageHistory)
+	s.wg.Go(s.admission.recordGrantUses)
+	s.wg.Go(s.monitoring.recordUsageHistory)
 	var err error
 	select {
 	case <-ctx.Done():
@@ -134,6 +132,7 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	s.closeConnections(tables, cancelRequests)
 	s.otherNodes.transport.CloseIdleConnections()
 	s.wg.Wait()
+	s.monitoring.waitForFetches()
 	return err
 }
 

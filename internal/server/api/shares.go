@@ -32,25 +32,16 @@ const (
 	maxLimitedFollowers = 192
 )
 
-// capacity is the part of Server that limits how much work runs at once.
+// capacity is the part of Server that limits how much costly work its handlers do at once.
 type capacity struct {
-	// Requests of clients and of nodes have separate limits: a node that is full of requests
-	// waiting for a leader must still be able to become the leader.
-	fromClients, fromNodes shares
-	fromRoot               *share        // root on this machine; other administrators may come from anywhere
-	limitedFollowers       atomic.Int64  // followers of this node's logs that are not administrators
-	execs                  atomic.Int64  // commands of exec that run on this node
-	rightsQueries          chan struct{} // see maxRightsQueries
-	previews               chan struct{} // see maxPreviews
-	hashing, listing       turnQueue
+	limitedFollowers atomic.Int64  // followers of this node's logs that are not administrators
+	execs            atomic.Int64  // commands of exec that run on this node
+	previews         chan struct{} // see maxPreviews
+	hashing, listing turnQueue
 }
 
-func newCapacity(maxStreams int) capacity {
-	return capacity{
-		fromClients: newShares(maxStreams), fromNodes: newShares(maxStreams), fromRoot: newAdminShare(maxStreams),
-		rightsQueries: make(chan struct{}, maxRightsQueries), hashing: newTurnQueue(), listing: newTurnQueue(),
-		previews: make(chan struct{}, maxPreviews),
-	}
+func newCapacity() capacity {
+	return capacity{hashing: newTurnQueue(), listing: newTurnQueue(), previews: make(chan struct{}, maxPreviews)}
 }
 
 // shares are the shares of the three classes of callers.

@@ -62,11 +62,11 @@ func (p *stateReader) maySleep(c tree.Status) bool {
 }
 
 // ownSleep returns the runs of this node that have been asleep, sorted by path.
-func (s *Server) ownSleep() []nodereport.Sleep {
-	if s.cfg.Relay == nil {
+func (s *localState) ownSleep() []nodereport.Sleep {
+	if s.relay == nil {
 		return nil
 	}
-	list := s.cfg.Relay.ListSleep()
+	list := s.relay.ListSleep()
 	if len(list) == 0 {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (s *Server) ownSleep() []nodereport.Sleep {
 }
 
 // listOwnSleepers returns the paths of the workers that are asleep on this node.
-func (s *Server) listOwnSleepers() map[string]bool {
+func (s *localState) listOwnSleepers() map[string]bool {
 	paths := make(map[string]bool)
 	for _, run := range s.ownSleep() {
 		paths[run.Path] = run.IsAsleep()
@@ -90,7 +90,7 @@ func (s *Server) listOwnSleepers() map[string]bool {
 }
 
 // addSleepToTrees is addSleep for all children of the trees.
-func (s *Server) addSleepToTrees(ctx context.Context, trees ...apitype.TreeStatus) {
+func (m *monitoring) addSleepToTrees(ctx context.Context, trees ...apitype.TreeStatus) {
 	var children []*apitype.ChildStatus
 	for _, t := range trees {
 		for i := range t.Children {
@@ -99,12 +99,12 @@ func (s *Server) addSleepToTrees(ctx context.Context, trees ...apitype.TreeStatu
 			}
 		}
 	}
-	s.addSleep(ctx, children...)
+	m.addSleep(ctx, children...)
 }
 
 // addSleep says which of the children are asleep, and corrects their pids. A worker that may sleep gets no pid if its node
 // does not answer. Do not call addSleep within a View.
-func (s *Server) addSleep(ctx context.Context, children ...*apitype.ChildStatus) {
+func (m *monitoring) addSleep(ctx context.Context, children ...*apitype.ChildStatus) {
 	children = slices.DeleteFunc(children, func(c *apitype.ChildStatus) bool { return !c.MaySleep() })
 	if len(children) == 0 {
 		return
@@ -113,7 +113,7 @@ func (s *Server) addSleep(ctx context.Context, children ...*apitype.ChildStatus)
 	for _, c := range children {
 		hosts[c.Node] = hosts[c.Node] || !c.Unreachable
 	}
-	lists := s.collectSleep(ctx, slices.DeleteFunc(s.measuredNodes(), func(n fsm.Node) bool { return !hosts[n.Name] }))
+	lists := m.collectSleep(ctx, slices.DeleteFunc(m.measuredNodes(), func(n fsm.Node) bool { return !hosts[n.Name] }))
 	for _, c := range children {
 		list, hasAnswered := lists[c.Node]
 		switch run := nodereport.FindSleep(list, c.Path, c.Epoch); {
@@ -126,12 +126,12 @@ func (s *Server) addSleep(ctx context.Context, children ...*apitype.ChildStatus)
 }
 
 // collectSleep returns the result of ownSleep on each node that answers in time, by the node's name.
-func (s *Server) collectSleep(ctx context.Context, nodes []fsm.Node) map[string][]nodereport.Sleep {
+func (m *monitoring) collectSleep(ctx context.Context, nodes []fsm.Node) map[string][]nodereport.Sleep {
 	ctx, cancel := context.WithTimeout(ctx, sleepWait)
 	defer cancel()
 	fetches := make(map[string]*sleepFetch)
 	for i := range nodes {
-		fetches[nodes[i].Name] = s.startSleepFetch(&nodes[i])
+		fetches[nodes[i].Name] = m.startSleepFetch(&nodes[i])
 	}
 	lists := make(map[string][]nodereport.Sleep)
 	for name, f := range fetches {
@@ -147,8 +147,8 @@ func (s *Server) collectSleep(ctx context.Context, nodes []fsm.Node) map[string]
 }
 
 // startSleepFetch returns the current request to a node, or starts one.
-func (s *Server) startSleepFetch(n *fsm.Node) *sleepFetch {
-	c := &s.sleepers
+func (m *monitoring) startSleepFetch(n *fsm.Node) *sleepFetch {
+	c := &m.sleepers
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for id, f := range c.byNode {
@@ -163,24 +163,24 @@ func (s *Server) startSleepFetch(n *fsm.Node) *sleepFetch {
 		c.byNode = make(map[string]*sleepFetch)
 	}
 	f := &sleepFetch{done: make(chan struct{})}
-	if s.stopping.Err() != nil {
+	if m.stopping.Err() != nil {
 		return f
 	}
 	c.byNode[n.ID] = f
-	s.wg.Go(func() {
+	m.fetches.Go(func() {
 		defer close(f.done)
-		f.list, f.err = s.fetchSleep(n)
+		f.list, f.err = m.fetchSleep(n)
 		f.expires = time.Now().Add(sleepAge + time.Duration(len(f.list))*sleepAgePerChild)
 	})
 	return f
 }
 
-func (s *Server) fetchSleep(n *fsm.Node) ([]nodereport.Sleep, error) {
-	if n.ID == s.cfg.Self.ID {
-		return s.ownSleep(), nil
+func (m *monitoring) fetchSleep(n *fsm.Node) ([]nodereport.Sleep, error) {
+	if n.ID == m.self.ID {
+		return m.ownSleep(), nil
 	}
 	var got [1]apitype.NodeUsage
-	err := s.getFromNode(n, "/v1/usage?only_sleep=true", &got) // a cluster with the key idle has no node that would refuse this
+	err := m.getFromNode(n, "/v1/usage?only_sleep=true", &got) // a cluster with the key idle has no node that would refuse this
 	return got[0].Sleep, err
 }
 

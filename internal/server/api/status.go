@@ -44,8 +44,8 @@ type nodeFacts struct {
 
 // gatherFacts collects the nodeFacts. It calls functions that may read the state, so it must not be
 // called within a View.
-func (s *Server) gatherFacts() nodeFacts {
-	f := nodeFacts{now: s.ClusterTime(), term: s.cluster.Term(), peers: make(map[string]RaftServer), upgrade: s.pendingUpgrade()}
+func (s *localState) gatherFacts() nodeFacts {
+	f := nodeFacts{now: s.clusterTime(), term: s.cluster.Term(), peers: make(map[string]RaftServer), upgrade: s.pendingUpgrade()}
 	f.leader, _ = s.cluster.Leader()
 	for _, p := range s.node.Peers() {
 		f.peers[p.ID] = p
@@ -64,7 +64,7 @@ func (s *Server) gatherFacts() nodeFacts {
 	return f
 }
 
-func (s *Server) listGossipingNodes() map[string]bool {
+func (s *localState) listGossipingNodes() map[string]bool {
 	alive := make(map[string]bool)
 	for _, m := range s.cluster.Members() {
 		alive[m.NodeID] = m.State == gossip.Alive
@@ -109,13 +109,13 @@ type stateReader struct {
 }
 
 // readState calls use with a reader for the current state, and returns the log index of that state.
-func (s *Server) readState(use func(*stateReader)) (index uint64) {
+func (s *localState) readState(use func(*stateReader)) (index uint64) {
 	return s.readStateFor(Asked{}, use)
 }
 
 // readStateFor is like readState, but respects the options of a read request, which may be stale or
 // restricted to one tree.
-func (s *Server) readStateFor(in Asked, use func(*stateReader)) (index uint64) {
+func (s *localState) readStateFor(in Asked, use func(*stateReader)) (index uint64) {
 	f := s.gatherFacts()
 	f.leaderless = s.stateWithoutLeader(in)
 	p := &stateReader{nodeFacts: f, Asked: in}
@@ -126,12 +126,6 @@ func (s *Server) readStateFor(in Asked, use func(*stateReader)) (index uint64) {
 	for _, complete := range p.afterUnlock {
 		complete()
 	}
-	return index
-}
-
-// replicaIndex returns the log index of this node's replica.
-func (s *Server) replicaIndex() (index uint64) {
-	s.cluster.Machine().View(func(v fsm.View) { index = v.Index() })
 	return index
 }
 

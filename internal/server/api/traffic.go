@@ -38,17 +38,17 @@ type requestsInput struct {
 }
 
 // askOwnRelay returns the answer of this node's relay. It is empty if the node has no sites, or the relay does not answer.
-func (s *Server) askOwnRelay(ctx context.Context, q site.Query) *site.Report {
-	if s.cfg.Relay == nil || !slices.ContainsFunc(s.cfg.Relay.Addresses(), func(a link.Address) bool { return a.HasURL }) {
+func (m *monitoring) askOwnRelay(ctx context.Context, q site.Query) *site.Report {
+	if m.relay == nil || !slices.ContainsFunc(m.relay.Addresses(), func(a link.Address) bool { return a.HasURL }) {
 		return new(site.Report)
 	}
-	usage, _ := s.cfg.Relay.Ask(ctx, relay.Request{Sites: &q}) // a relay that is down is a problem of its own
+	usage, _ := m.relay.Ask(ctx, relay.Request{Sites: &q}) // a relay that is down is a problem of its own
 	return cmp.Or(usage[""].Sites, new(site.Report))
 }
 
 // listeningNodes returns the nodes that are alive and accept requests. There are none while no tree has a URL.
-func (s *Server) listeningNodes() (nodes []fsm.Node) {
-	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) {
+func (m *monitoring) listeningNodes() (nodes []fsm.Node) {
+	m.machineFor(m.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) {
 		if settings := v.Sites().Settings; len(v.Routes()) > 0 {
 			nodes = slices.DeleteFunc(aliveNodes(v), func(n fsm.Node) bool { return !settings.Selects(n.Labels, n.Worker) })
 		}
@@ -58,14 +58,14 @@ func (s *Server) listeningNodes() (nodes []fsm.Node) {
 
 // askNodes calls ask for each node at the same time, and returns the results that arrive before ctx ends, by the name of the
 // node. It leaves out the nodes for which ask returns nil.
-func (s *Server) askNodes(ctx context.Context, nodes []fsm.Node, ask func(*fsm.Node) *site.Report) map[string]*site.Report {
+func (m *monitoring) askNodes(ctx context.Context, nodes []fsm.Node, ask func(*fsm.Node) *site.Report) map[string]*site.Report {
 	type result struct {
 		node   string
 		report *site.Report
 	}
 	results, reports := make(chan result, len(nodes)), make(map[string]*site.Report)
 	for _, n := range nodes {
-		s.wg.Go(func() { results <- result{n.Name, ask(&n)} })
+		m.fetches.Go(func() { results <- result{n.Name, ask(&n)} })
 	}
 	for range nodes {
 		select {
@@ -81,18 +81,18 @@ func (s *Server) askNodes(ctx context.Context, nodes []fsm.Node, ask func(*fsm.N
 }
 
 // collectTraffic returns the reports of all nodes that answer in time, by the name of the node.
-func (s *Server) collectTraffic(ctx context.Context, q site.Query) map[string]*site.Report {
+func (m *monitoring) collectTraffic(ctx context.Context, q site.Query) map[string]*site.Report {
 	ctx, cancel := context.WithTimeout(ctx, trafficTimeout)
 	defer cancel()
 	query := url.Values{"tree": {q.Tree}, "history": {strconv.FormatBool(q.History)}}
 	if q.Visits {
 		query.Set("visits", "true")
 	}
-	return s.askNodes(ctx, s.listeningNodes(), func(n *fsm.Node) (report *site.Report) {
-		if n.ID == s.cfg.Self.ID {
-			return s.askOwnRelay(ctx, q)
+	return m.askNodes(ctx, m.listeningNodes(), func(n *fsm.Node) (report *site.Report) {
+		if n.ID == m.self.ID {
+			return m.askOwnRelay(ctx, q)
 		}
-		if s.getFromNode(n, "/v1/traffic?"+query.Encode(), &report) != nil {
+		if m.getFromNode(n, "/v1/traffic?"+query.Encode(), &report) != nil {
 			return nil
 		}
 		return report
@@ -100,9 +100,9 @@ func (s *Server) collectTraffic(ctx context.Context, q site.Query) map[string]*s
 }
 
 // sumTraffic returns the traffic of the whole cluster, by site.URL.Key.
-func (s *Server) sumTraffic(ctx context.Context, q site.Query) map[string]*site.Traffic {
+func (m *monitoring) sumTraffic(ctx context.Context, q site.Query) map[string]*site.Traffic {
 	var all [][]site.Traffic
-	for _, report := range s.collectTraffic(ctx, q) {
+	for _, report := range m.collectTraffic(ctx, q) {
 		all = append(all, report.URLs)
 	}
 	return sitestatus.SumTraffic(all...)
@@ -112,7 +112,7 @@ func (s *Server) sumTraffic(ctx context.Context, q site.Query) map[string]*site.
 // last visitor reached any node.
 func (s *Server) RecentVisits(ctx context.Context) map[string]time.Duration {
 	ages := make(map[string]time.Duration)
-	for _, report := range s.collectTraffic(ctx, site.Query{Visits: true}) {
+	for _, report := range s.monitoring.collectTraffic(ctx, site.Query{Visits: true}) {
 		for host, age := range report.Visits {
 			if known, found := ages[host]; !found || age < known {
 				ages[host] = age
@@ -122,38 +122,38 @@ func (s *Server) RecentVisits(ctx context.Context) map[string]time.Duration {
 	return ages
 }
 
-func (s *Server) getTraffic(ctx context.Context, in *trafficInput) (*answer[site.Report], error) {
+func (m *monitoring) getTraffic(ctx context.Context, in *trafficInput) (*answer[site.Report], error) {
 	q := site.Query{Tree: cmp.Or(in.tree, in.Tree), History: in.History}
 	if requestInfoOf(ctx).here {
 		q.Visits = in.Visits && q.Tree == ""
-		return &answer[site.Report]{s.replicaIndex(), *s.askOwnRelay(ctx, q)}, nil
+		return &answer[site.Report]{m.replicaIndex(), *m.askOwnRelay(ctx, q)}, nil
 	}
-	if err := s.ensureFresh(ctx, in.Asked); err != nil {
+	if err := m.ensureFresh(ctx, in.Asked); err != nil {
 		return nil, err
 	}
-	out, sums := &answer[site.Report]{Index: s.replicaIndex()}, s.sumTraffic(ctx, q)
+	out, sums := &answer[site.Report]{Index: m.replicaIndex()}, m.sumTraffic(ctx, q)
 	for _, key := range sortedKeys(sums) {
 		out.Body.URLs = append(out.Body.URLs, *sums[key])
 	}
 	return out, nil
 }
 
-func (s *Server) getRequests(ctx context.Context, in *requestsInput) (*answer[[]site.Request], error) {
+func (m *monitoring) getRequests(ctx context.Context, in *requestsInput) (*answer[[]site.Request], error) {
 	own := site.Query{Log: &site.LogQuery{Path: in.Path, Since: in.Since, Last: in.Last}}
 	if requestInfoOf(ctx).here {
-		return &answer[[]site.Request]{s.replicaIndex(), s.askOwnRelay(ctx, own).Log}, nil
+		return &answer[[]site.Request]{m.replicaIndex(), m.askOwnRelay(ctx, own).Log}, nil
 	}
-	nodes, err := answerRead(ctx, s, in.Asked, in.nodesToQuery)
+	nodes, err := m.answerRead(ctx, in.Asked, in.nodesToQuery)
 	if err != nil {
 		return nil, err
 	}
 	query := url.Values{"path": {in.Path}, "since": {in.Since.UTC().Format(time.RFC3339Nano)}, "last": {strconv.Itoa(in.Last)}}
-	reports := s.askNodes(ctx, nodes.Body, func(n *fsm.Node) *site.Report {
-		if n.ID == s.cfg.Self.ID {
-			return s.askOwnRelay(ctx, own)
+	reports := m.askNodes(ctx, nodes.Body, func(n *fsm.Node) *site.Report {
+		if n.ID == m.self.ID {
+			return m.askOwnRelay(ctx, own)
 		}
 		report := new(site.Report)
-		_ = s.getFromNode(n, "/v1/requests?"+query.Encode(), &report.Log) // the lines of the other nodes are still useful
+		_ = m.getFromNode(n, "/v1/requests?"+query.Encode(), &report.Log) // the lines of the other nodes are still useful
 		return report
 	})
 	all := []site.Request{}
@@ -185,21 +185,21 @@ func (in *requestsInput) nodesToQuery(p *stateReader) ([]fsm.Node, error) {
 func (s *Server) JudgeUpdates(ctx context.Context) { s.judge.Run(ctx) }
 
 // judgedRelays implements judge.Relays.
-type judgedRelays struct{ s *Server }
+type judgedRelays struct{ m *monitoring }
 
 func (r judgedRelays) Traffic(ctx context.Context, treeName string) map[string]*site.Report {
-	return r.s.collectTraffic(ctx, site.Query{Tree: treeName})
+	return r.m.collectTraffic(ctx, site.Query{Tree: treeName})
 }
 
 func (r judgedRelays) Probe(ctx context.Context, p site.Probe) site.Reply {
-	return r.s.askOwnRelay(ctx, site.Query{Probe: &p}).Reply
+	return r.m.askOwnRelay(ctx, site.Query{Probe: &p}).Reply
 }
 
 // ownTraffic returns the traffic of this node's relay, and the limits that it has reached.
-func (s *Server) ownTraffic() *site.Report {
-	ctx, cancel := context.WithTimeout(s.stopping, trafficTimeout)
+func (m *monitoring) ownTraffic() *site.Report {
+	ctx, cancel := context.WithTimeout(m.stopping, trafficTimeout)
 	defer cancel()
-	return s.askOwnRelay(ctx, site.Query{Limits: true})
+	return m.askOwnRelay(ctx, site.Query{Limits: true})
 }
 
 // noticesOfLimits returns a notice for each limit at which a site or a client has just had to give way.
@@ -220,8 +220,8 @@ func noticesOfLimits(limits map[site.Limit]site.LimitReport) (all []notice.Notic
 }
 
 // writeTrafficMetrics must directly follow metrics.Writer.Limits, whose family it continues.
-func (s *Server) writeTrafficMetrics(w *metrics.Writer) {
-	report := s.ownTraffic()
+func (m *monitoring) writeTrafficMetrics(w *metrics.Writer) {
+	report := m.ownTraffic()
 	for _, row := range site.Limits() {
 		w.Put(metrics.LimitReached, float64(report.Limits[row.Limit].Times), string(row.Limit))
 	}

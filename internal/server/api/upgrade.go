@@ -50,7 +50,7 @@ func whyNodeBlocksUpgrade(u *apitype.Upgrade, node string) string {
 }
 
 // pendingUpgrade returns the next level. It returns nil if there is none, or if this node does not lead.
-func (s *Server) pendingUpgrade() *apitype.Upgrade {
+func (s *localState) pendingUpgrade() *apitype.Upgrade {
 	u, leads := s.cluster.Upgrade()
 	if !leads {
 		return nil

@@ -34,8 +34,8 @@ func (s *Server) getURLHealth(ctx context.Context, _ *struct{}) (*bareStatus, er
 }
 
 func (s *Server) getURLs(ctx context.Context, in *Asked) (*answer[apitype.URLs], error) {
-	traffic := s.sumTraffic(ctx, site.Query{Tree: in.tree})
-	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.URLs, error) {
+	traffic := s.monitoring.sumTraffic(ctx, site.Query{Tree: in.tree})
+	return s.answerRead(ctx, *in, func(p *stateReader) (apitype.URLs, error) {
 		stored := p.v.Sites()
 		out := apitype.URLs{Settings: stored.Settings, PrivateCA: stored.CA.Public, URLs: []apitype.URL{}}
 		for _, st := range sitestatus.List(p.v, in.tree, traffic) {

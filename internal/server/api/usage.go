@@ -34,15 +34,15 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]apityp
 		return &answer[[]apitype.NodeUsage]{s.replicaIndex(), []apitype.NodeUsage{{Sleep: s.ownSleep()}}}, nil
 	}
 	if requestInfoOf(ctx).here {
-		own := s.ownUsage(in.All)
+		own := s.monitoring.ownUsage(in.All)
 		own.Stores = s.ownStoreProblems()
 		return &answer[[]apitype.NodeUsage]{s.replicaIndex(), []apitype.NodeUsage{own}}, nil
 	}
-	nodes, err := answerRead(ctx, s, in.Asked, in.nodesToQuery)
+	nodes, err := s.answerRead(ctx, in.Asked, in.nodesToQuery)
 	if err != nil {
 		return nil, err
 	}
-	list := s.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
+	list := s.monitoring.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
 	for i := range list {
 		list[i].Stores, list[i].Disks, list[i].Network, list[i].Notices = nil, diskreport.NodeDisks{}, netmap.Faults{}, nil
 		list[i].Traffic = nil
@@ -99,13 +99,13 @@ func filterChildren(all []nodereport.ChildUsage, keep func(*nodereport.ChildUsag
 }
 
 // ownUsage returns the usage of this node, with all children or only those that are Notable.
-func (s *Server) ownUsage(all bool) apitype.NodeUsage {
-	traffic := s.ownTraffic()
-	u := apitype.NodeUsage{Sample: *s.node.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
-	u.Disks, u.Network = s.node.Disks(), s.node.Network()
-	u.Notices = slices.Concat(s.node.Notices(), u.Notices, s.heartbeatNotices(), s.receiverNotices(), memoryNotices(u.Sample))
+func (m *monitoring) ownUsage(all bool) apitype.NodeUsage {
+	traffic := m.ownTraffic()
+	u := apitype.NodeUsage{Sample: *m.node.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
+	u.Disks, u.Network = m.node.Disks(), m.node.Network()
+	u.Notices = slices.Concat(m.node.Notices(), u.Notices, m.heartbeatNotices(), m.receiverNotices(), memoryNotices(u.Sample))
 	if all {
-		u.Sleep = s.ownSleep()
+		u.Sleep = m.ownSleep()
 	} else {
 		u.Children = filterChildren(u.Children, (*nodereport.ChildUsage).Notable)
 	}
@@ -143,28 +143,28 @@ type usageEntry struct {
 	first    chan struct{} // closed when there is an answer, or an error
 }
 
-// Usage returns the usage of the nodes that are alive, sorted by name. It includes all their children,
+// clusterUsage returns the usage of the nodes that are alive, sorted by name. It includes all their children,
 // or only those that are Notable. It answers from a cache, which it refreshes in the background, and
 // waits at most wait for nodes that are not cached yet. Callers must not modify the children, and must
-// not call Usage within a View.
-func (s *Server) Usage(ctx context.Context, all bool, wait time.Duration) []apitype.NodeUsage {
-	return s.collectUsage(ctx, s.measuredNodes(), all, wait)
+// not call it within a View.
+func (m *monitoring) clusterUsage(ctx context.Context, all bool, wait time.Duration) []apitype.NodeUsage {
+	return m.collectUsage(ctx, m.measuredNodes(), all, wait)
 }
 
-func (s *Server) measuredNodes() (nodes []fsm.Node) {
-	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
+func (m *monitoring) measuredNodes() (nodes []fsm.Node) {
+	m.machineFor(m.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { nodes = aliveNodes(v) })
 	return nodes
 }
 
 // awaitUsage waits briefly until expired cache entries are refreshed. Otherwise a client that asks only
 // once would get the values that were fetched for the previous client.
-func (s *Server) awaitUsage(ctx context.Context) {
+func (m *monitoring) awaitUsage(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, otherNodeTimeout)
 	defer cancel()
-	for _, e := range s.refreshUsage(s.measuredNodes(), false) {
-		s.usages.mu.Lock()
+	for _, e := range m.refreshUsage(m.measuredNodes(), false) {
+		m.usages.mu.Lock()
 		answered := e.fetching
-		s.usages.mu.Unlock()
+		m.usages.mu.Unlock()
 		if answered == nil {
 			continue
 		}
@@ -175,26 +175,26 @@ func (s *Server) awaitUsage(ctx context.Context) {
 	}
 }
 
-func (s *Server) collectUsage(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []apitype.NodeUsage {
+func (m *monitoring) collectUsage(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []apitype.NodeUsage {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	list := make([]apitype.NodeUsage, len(nodes))
-	for i, e := range s.refreshUsage(nodes, all) {
+	for i, e := range m.refreshUsage(nodes, all) {
 		select {
 		case <-e.first:
 		case <-ctx.Done():
 		}
-		s.usages.mu.Lock()
+		m.usages.mu.Lock()
 		list[i] = e.usage
-		s.usages.mu.Unlock()
+		m.usages.mu.Unlock()
 		list[i].ID, list[i].Node = nodes[i].ID, nodes[i].Name
 	}
 	return list
 }
 
 // refreshUsage returns the cache entries of the nodes, and starts fetching those that have expired.
-func (s *Server) refreshUsage(nodes []fsm.Node, all bool) (entries []*usageEntry) {
-	c, now := &s.usages, time.Now()
+func (m *monitoring) refreshUsage(nodes []fsm.Node, all bool) (entries []*usageEntry) {
+	c, now := &m.usages, time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.entries == nil {
@@ -208,9 +208,9 @@ func (s *Server) refreshUsage(nodes []fsm.Node, all bool) (entries []*usageEntry
 		}
 		e := c.entries[key]
 		entries = append(entries, e)
-		if e.fetching == nil && now.After(e.expires) && s.stopping.Err() == nil {
+		if e.fetching == nil && now.After(e.expires) && m.stopping.Err() == nil {
 			e.fetching = make(chan struct{})
-			s.wg.Go(func() { c.store(e, s.fetchUsage(&nodes[i], all), len(nodes)) })
+			m.fetches.Go(func() { c.store(e, m.fetchUsage(&nodes[i], all), len(nodes)) })
 		}
 	}
 	return entries
@@ -227,16 +227,16 @@ func (c *usageCache) store(e *usageEntry, u apitype.NodeUsage, nodes int) {
 	e.expires = time.Now().Add(usageAge + time.Duration(nodes)*(usagePerNode+time.Duration(len(u.Children))*usagePerChild))
 }
 
-func (s *Server) fetchUsage(n *fsm.Node, all bool) apitype.NodeUsage {
-	if n.ID == s.cfg.Self.ID {
-		return s.ownUsage(all)
+func (m *monitoring) fetchUsage(n *fsm.Node, all bool) apitype.NodeUsage {
+	if n.ID == m.self.ID {
+		return m.ownUsage(all)
 	}
 	var got [1]apitype.NodeUsage
-	if err := s.getFromNode(n, fmt.Sprint("/v1/usage?all=", all), &got); err != nil {
+	if err := m.getFromNode(n, fmt.Sprint("/v1/usage?all=", all), &got); err != nil {
 		return apitype.NodeUsage{Error: "cannot ask it: " + err.Error()}
 	}
 	u := got[0]
-	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { // a node may report only on its own children
+	m.machineFor(m.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { // a node may report only on its own children
 		u.Children = filterChildren(u.Children, func(c *nodereport.ChildUsage) bool { return v.Where()[c.Path] == n.ID })
 		u.Sleep = slices.DeleteFunc(u.Sleep, func(run nodereport.Sleep) bool { return v.Where()[run.Path] != n.ID })
 	})
@@ -245,16 +245,16 @@ func (s *Server) fetchUsage(n *fsm.Node, all bool) apitype.NodeUsage {
 
 // getFromNode sends a GET request that another node answers from its own data, and decodes the JSON
 // answer.
-func (s *Server) getFromNode(n *fsm.Node, uri string, into any) error {
-	ctx, cancel := context.WithTimeout(s.stopping, usageTimeout)
+func (m *monitoring) getFromNode(n *fsm.Node, uri string, into any) error {
+	ctx, cancel := context.WithTimeout(m.stopping, usageTimeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.ID+uri, nil)
 	if err != nil {
 		return err
 	}
 	r.Header.Set(headerHere, "true")
-	s.otherNodes.addrs.Store(n.ID, n.Address)
-	res, err := s.otherNodes.transport.RoundTrip(r)
+	m.otherNodes.addrs.Store(n.ID, n.Address)
+	res, err := m.otherNodes.transport.RoundTrip(r)
 	if err != nil {
 		return err
 	}

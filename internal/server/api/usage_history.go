@@ -22,31 +22,31 @@ type usageHistoryInput struct {
 }
 
 // recordUsageHistory samples the usage of this node until the server stops.
-func (s *Server) recordUsageHistory() {
+func (m *monitoring) recordUsageHistory() {
 	for {
-		wait.Sleep(s.stopping, usagehistory.Interval)
-		if s.stopping.Err() != nil {
+		wait.Sleep(m.stopping, usagehistory.Interval)
+		if m.stopping.Err() != nil {
 			return
 		}
-		s.usageHistory.Record(s.node.Usage())
+		m.usageHistory.Record(m.node.Usage())
 	}
 }
 
-func (s *Server) getUsageHistory(ctx context.Context, in *usageHistoryInput) (*answer[[]usagehistory.NodeHistory], error) {
+func (m *monitoring) getUsageHistory(ctx context.Context, in *usageHistoryInput) (*answer[[]usagehistory.NodeHistory], error) {
 	if requestInfoOf(ctx).here {
-		return &answer[[]usagehistory.NodeHistory]{s.replicaIndex(), []usagehistory.NodeHistory{s.ownUsageHistory(in.Path)}}, nil
+		return &answer[[]usagehistory.NodeHistory]{m.replicaIndex(), []usagehistory.NodeHistory{m.ownUsageHistory(in.Path)}}, nil
 	}
 	if (in.Path == "") == (in.Node == "") {
 		return nil, badRequest("give either path, for the history of a worker, or node, for the history of a machine")
 	}
-	nodes, err := answerRead(ctx, s, in.Asked, in.nodesToQuery)
+	nodes, err := m.answerRead(ctx, in.Asked, in.nodesToQuery)
 	if err != nil {
 		return nil, err
 	}
 	list := make([]usagehistory.NodeHistory, len(nodes.Body))
 	var fetching sync.WaitGroup
 	for i, n := range nodes.Body {
-		fetching.Go(func() { list[i] = s.fetchUsageHistory(&n, in.Path) })
+		fetching.Go(func() { list[i] = m.fetchUsageHistory(&n, in.Path) })
 	}
 	fetching.Wait()
 	return &answer[[]usagehistory.NodeHistory]{nodes.Index, list}, nil
@@ -79,19 +79,19 @@ func (in *usageHistoryInput) nodesToQuery(p *stateReader) (nodes []fsm.Node, err
 	return nodes, nil
 }
 
-func (s *Server) ownUsageHistory(path string) usagehistory.NodeHistory {
-	return usagehistory.NodeHistory{Node: s.cfg.Self.Name, Points: s.usageHistory.Points(path, time.Now())}
+func (m *monitoring) ownUsageHistory(path string) usagehistory.NodeHistory {
+	return usagehistory.NodeHistory{Node: m.self.Name, Points: m.usageHistory.Points(path, time.Now())}
 }
 
-func (s *Server) fetchUsageHistory(n *fsm.Node, path string) usagehistory.NodeHistory {
+func (m *monitoring) fetchUsageHistory(n *fsm.Node, path string) usagehistory.NodeHistory {
 	switch {
-	case n.ID == s.cfg.Self.ID:
-		return s.ownUsageHistory(path)
+	case n.ID == m.self.ID:
+		return m.ownUsageHistory(path)
 	case n.State != fsm.NodeAlive:
 		return usagehistory.NodeHistory{Node: n.Name, Error: "it is unreachable"}
 	}
 	var got [1]usagehistory.NodeHistory
-	if err := s.getFromNode(n, "/v1/usage/history?path="+url.QueryEscape(path), &got); err != nil {
+	if err := m.getFromNode(n, "/v1/usage/history?path="+url.QueryEscape(path), &got); err != nil {
 		return usagehistory.NodeHistory{Node: n.Name, Error: "cannot ask it: " + err.Error()}
 	}
 	points := got[0].Points

@@ -34,7 +34,7 @@ type acceptInput struct {
 
 func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]apitype.Volume], error) {
 	reports := s.shipping.Reports()
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Volume, error) {
+	return s.answerRead(ctx, *in, func(p *stateReader) ([]apitype.Volume, error) {
 		return s.newVolumeLister(p, reports).listVolumes(), nil
 	})
 }

@@ -77,7 +77,7 @@ func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer
 	}
 	part, err := s.cluster.Enroll(ctx, access.Hash(string(in.Body.Secret)), in.Body.Name, in.Body.Public)
 	if errors.Is(err, access.ErrUnknown) {
-		if p := s.countWrongCredential(caller, access.Rights{}, err); p != nil {
+		if p := s.admission.countWrongCredential(caller, access.Rights{}, err); p != nil {
 			return nil, p
 		}
 		return nil, forbidden("this token has expired, or was already used; `selfware-node token --worker` creates a new token")
