@@ -17,7 +17,7 @@ func (ur *updater) acceptRevision(next *tree.Spec) {
 	if ur.oldRulesLackFailing() {
 		return
 	}
-	if !ur.updates.isRollingOutSpec() || ur.updates.rollout.Phase != tree.RolloutUpdating || equalJSON(&ur.nodes.spec, next) || ur.trials.isRevisionInDoubt() {
+	if !ur.updates.isRollingOutSpec() || ur.updates.rollout.Phase != tree.RolloutUpdating || equalJSON(&ur.nodes.spec, next) || ur.isRevisionInDoubt() {
 		return
 	}
 	for _, w := range ur.updates.groups {
@@ -30,25 +30,25 @@ func (ur *updater) acceptRevision(next *tree.Spec) {
 }
 
 // isRevisionInDoubt reports whether the rest of the rollout could still show that its revision is worse than the previous one.
-func (tr *trials) isRevisionInDoubt() bool {
-	if tr.compose.isCorrecting() || len(tr.compose.OldForms) > 0 || tr.waits.findAwaitedMigration() != nil {
+func (dp *deploys) isRevisionInDoubt() bool {
+	if dp.compose.isCorrecting() || len(dp.compose.OldForms) > 0 || dp.findAwaitedMigration() != nil {
 		return true
 	}
-	isAddition := tr.newAdditionTest()
-	if tr.updates.anyInUpdate(func(n *node) bool { return n.watch == nil || !isAddition(n) && !tr.holdsUpNobody(n) }) {
+	isAddition := dp.newAdditionTest()
+	if dp.updates.anyInUpdate(func(n *node) bool { return n.watch == nil || !isAddition(n) && !dp.holdsUpNobody(n) }) {
 		return true
 	}
-	return tr.updates.anyInUpdate(tr.wasFailing) && !tr.worksWithNewRevision()
+	return dp.updates.anyInUpdate(dp.wasFailing) && !dp.worksWithNewRevision()
 }
 
 // newAdditionTest returns a function that reports whether the rollout has added a worker whose failure harms no other child. Such a
 // worker replaces no child, takes over no URL, and neither its exit nor its restart limit stops a child that was there before.
-func (tr *trials) newAdditionTest() func(*node) bool {
-	base := tr.pools.currentShape().Outline(*tr.updates.rollout.Base)
+func (dp *deploys) newAdditionTest() func(*node) bool {
+	base := dp.pools.currentShape().Outline(*dp.updates.rollout.Base)
 	removed := make(map[string]bool)
-	tr.updates.rollout.Base.EachProgram(func(path string, _ *tree.Program) { removed[path] = true })
-	tr.nodes.spec.EachProgram(func(path string, _ *tree.Program) { delete(removed, path) })
-	baseRoutes := tr.updates.rollout.Base.Routes()
+	dp.updates.rollout.Base.EachProgram(func(path string, _ *tree.Program) { removed[path] = true })
+	dp.nodes.spec.EachProgram(func(path string, _ *tree.Program) { delete(removed, path) })
+	baseRoutes := dp.updates.rollout.Base.Routes()
 	return func(n *node) bool {
 		var top *node // the highest child above n that is new
 		isContained := false
@@ -58,12 +58,12 @@ func (tr *trials) newAdditionTest() func(*node) bool {
 			}
 			top, isContained = x, isContained || x.spec.OnExhausted != nil
 		}
-		if top == nil || len(removed) > 0 || tr.startOrder.mustFinish(n) || top.parent.strategy.Ordered() || top.spec.Significant {
+		if top == nil || len(removed) > 0 || dp.startOrder.mustFinish(n) || top.parent.strategy.Ordered() || top.spec.Significant {
 			return false
 		}
 		takesOver := func(r site.Route) bool {
 			return strings.HasPrefix(r.Address, n.pathInSpec()+":") && slices.ContainsFunc(baseRoutes, func(old site.Route) bool { return old.URL == r.URL })
 		}
-		return (isContained || n.spec.OnExhausted != nil) && !slices.ContainsFunc(tr.nodes.routes, takesOver)
+		return (isContained || n.spec.OnExhausted != nil) && !slices.ContainsFunc(dp.nodes.routes, takesOver)
 	}
 }

@@ -21,8 +21,7 @@ import (
 
 // otherTrees is what a tree knows about the trees before and after it.
 type otherTrees struct {
-	*basics
-	queue *orderQueue
+	*bookkeeping
 
 	// deps is the last known state of the paths that the tree comes after. follows lists the tree's own
 	// paths that other trees come after.
@@ -123,11 +122,11 @@ func (t *Tree) onDependencyStates(in tree.Depend) error {
 	if slices.Equal(deps, t.otherTrees.deps) {
 		return tree.ErrStale
 	}
-	t.updater.extendUpdateDeadlines()
+	t.extendUpdateDeadlines()
 	t.otherTrees.setDependencies(deps)
 	t.changes.markChanged(t.nodes.root)
 	if cause.Kind != "" {
-		t.supervision.restartWithDependency(cause)
+		t.restartWithDependency(cause)
 	}
 	return nil
 }
@@ -186,7 +185,7 @@ func (sv *supervision) restartWithDependency(cause tree.Cause) {
 	case sv.otherTrees.nothingStarted, sv.nodes.deleting, sv.nodes.root.pause != nil:
 		return
 	case sv.nodes.root.down == tree.PhaseStopped, sv.nodes.root.down == tree.PhaseFinished: // it stays down until somebody starts it
-		sv.lives.joinStopsToBatch(sv.nodes.root)
+		sv.joinStopsToBatch(sv.nodes.root)
 		return
 	}
 	sv.nodes.failed = false
@@ -200,7 +199,7 @@ func (t *Tree) onDependentsChanged(in tree.Follow) error {
 	if slices.Equal(in.Paths, t.otherTrees.follows) {
 		return tree.ErrStale
 	}
-	t.updater.extendUpdateDeadlines()
+	t.extendUpdateDeadlines()
 	t.otherTrees.follows = slices.Clone(in.Paths)
 	t.queue.unblockAll()
 	return nil

@@ -183,7 +183,7 @@ func (w *walk) freeToStart(n *node) bool {
 			return false
 		}
 	}
-	return w.freeOf(n, n.life.Epoch) && w.formerOver(n) && !(n.hasHeldStart() && w.tree.waits.isHeldBySibling(n)) && !w.tree.waits.holdsBackMigration(n)
+	return w.freeOf(n, n.life.Epoch) && w.formerOver(n) && !(n.hasHeldStart() && w.tree.isHeldBySibling(n)) && !w.tree.holdsBackMigration(n)
 }
 
 // formerOver: of n, and of what is above it, nothing runs any more that had another form, unless it lingers.

@@ -18,7 +18,7 @@ func TestStepChecksOnlyWhomItFrees(t *testing.T) {
 		if checks := len(r.tree.queue.due) + len(r.tree.queue.blocked[blocker{kind: byNextStep}]); checks > 2 {
 			t.Fatalf("%s %s: %d children are checked", n.path, typ, checks)
 		}
-		r.tree.orders.releaseOrders()
+		r.tree.releaseOrders()
 	}
 	r.quick(tree.ChildEvent{Path: all[0].path, Epoch: all[0].life.Epoch, Type: tree.EventCrashed})
 	for i := len(all) - 1; i > 0; i-- {

@@ -49,7 +49,7 @@ func (p *schedule) haltAfterCanaries() {
 	if p.updates.rollout == nil || p.updates.rollout.Phase != tree.RolloutUpdating || !slices.ContainsFunc(p.updates.groups, p.updates.hasAllCanaries) {
 		return
 	}
-	order, conditions := p.updates.currentUpdateOrder(), p.waits.newSearch()
+	order, conditions := p.updates.currentUpdateOrder(), p.newSearch()
 	canProceed := func(n *node) bool {
 		hasStarted := n.watch != nil && n.life.mayHaveProcess()
 		return !n.isUpdateBlocked() && (hasStarted || !order.holdsBack(n)) && !conditions.holdsBack(n)

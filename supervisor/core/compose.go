@@ -12,10 +12,7 @@ import (
 
 // composeProject keeps the state of a Compose project, and knows which workers its migrations protect.
 type composeProject struct {
-	*basics
-	revisions  *revisions
-	startOrder *startOrder
-	updates    *updates
+	*deploys
 
 	composeState
 }
@@ -51,7 +48,7 @@ func (ur *updater) reopenTrialAfterCrash(n *node, ev *tree.ChildEvent) *rolloutG
 	switch r := ur.updates.rollout; {
 	case !ur.compose.IsProject, !ur.updates.deploysRevision(), r.Phase != tree.RolloutUpdating:
 	case ev.Reason == tree.ExitNormal, ev.OOM == tree.OOMMachine:
-	case ur.trials.wasFailing(n), n.isInUpdate(), n.job != nil, !ur.updates.isInRollout(n), ur.nodes.hasRestartingDependency(n):
+	case ur.wasFailing(n), n.isInUpdate(), n.job != nil, !ur.updates.isInRollout(n), ur.nodes.hasRestartingDependency(n):
 	case ur.updates.keepsItsProgram(n) && ur.updates.recordedRevision(n) <= r.BaseRevision: // it has not been updated
 	case !ur.hasSameWorker(ur.pools.currentShape().Outline(*r.Base), n.pathInSpec(), n.spec):
 		if ur.oldRulesLackKeptCode() {

@@ -39,28 +39,28 @@ func (n *node) mayReturn() bool {
 	return n.isWorker() && n.job == nil && !isTied && n.spec.RestartType != tree.Temporary
 }
 
-func (ls *lives) setDeparture(n *node, d *departure) {
+func (sv *supervision) setDeparture(n *node, d *departure) {
 	if d != n.readRestartState().departure {
 		n.mutableRestartState().departure = d
-		ls.changes.markChanged(n)
+		sv.changes.markChanged(n)
 	}
 }
 
 // rememberDeparture notes that n's node shuts down, unless n is only there because another node has just done so.
-func (ls *lives) rememberDeparture(n *node) {
-	if ls.oldRulesLackDepartures() {
+func (sv *supervision) rememberDeparture(n *node) {
+	if sv.oldRulesLackDepartures() {
 		return
 	}
-	if n.mayReturn() && n.nodeBeforeShutdown(ls.at.Time) == "" {
-		ls.setDeparture(n, &departure{Node: n.life.Node, At: ls.at.Time})
+	if n.mayReturn() && n.nodeBeforeShutdown(sv.at.Time) == "" {
+		sv.setDeparture(n, &departure{Node: n.life.Node, At: sv.at.Time})
 	}
 }
 
 // settleDeparture is called before the pending worker n is given the node host. It forgets the departure if n has
 // returned, or if n is placed for a reason of its own, such as a move.
-func (ls *lives) settleDeparture(n *node, host string) {
-	if from := n.nodeBeforeShutdown(ls.at.Time); from == "" || from == host || !n.life.followsFailover() {
-		ls.setDeparture(n, nil)
+func (sv *supervision) settleDeparture(n *node, host string) {
+	if from := n.nodeBeforeShutdown(sv.at.Time); from == "" || from == host || !n.life.followsFailover() {
+		sv.setDeparture(n, nil)
 	}
 }
 

@@ -323,8 +323,8 @@ func (n *node) findRestartCount(e tree.Epoch) (count *int, host string) {
 // Cluster time stood still while there was no leader, so a restart may get a time before the start of
 // the life itself. That is correct: the restart leaves the window when a whole period has passed since
 // it happened, by any clock.
-func (es *events) onLocalRestarts(ev tree.ChildEvent) error {
-	n, err := es.nodes.findNode(ev.Path)
+func (is *inputs) onLocalRestarts(ev tree.ChildEvent) error {
+	n, err := is.nodes.findNode(ev.Path)
 	if err != nil {
 		return err
 	}
@@ -337,26 +337,26 @@ func (es *events) onLocalRestarts(ev tree.ChildEvent) error {
 	}
 	fresh := ev.Restarts - *count
 	*count = ev.Restarts
-	before := es.reservations.pruneWindow(n)
-	charged := n.addRestartsToWindow(es.at.Time, ev.Ages[max(0, len(ev.Ages)-fresh):])
+	before := is.reservations.pruneWindow(n)
+	charged := n.addRestartsToWindow(is.at.Time, ev.Ages[max(0, len(ev.Ages)-fresh):])
 	if l := n.life; l.Epoch == ev.Epoch && l.mayHaveProcess() {
-		if es.updater.rolloutGroupIfUpdating(n) != nil { // the next Advance fails the update
-			n.watch.Failed = es.textToStore(newMessage("spoilt.alone", plainText(host), cmp.Or(plainText(ev.Detail), newMessage("spoilt.ended"))))
+		if is.rolloutGroupIfUpdating(n) != nil { // the next Advance fails the update
+			n.watch.Failed = is.textToStore(newMessage("spoilt.alone", plainText(host), cmp.Or(plainText(ev.Detail), newMessage("spoilt.ended"))))
 		}
-		es.lives.applyLocalRestarts(n, before.Used == 0, fresh, charged)
+		is.applyLocalRestarts(n, before.Used == 0, fresh, charged)
 	}
 	d := tree.Decision{
-		Stamp: es.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: ev.Epoch, Node: host,
+		Stamp: is.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: ev.Epoch, Node: host,
 		Cause: tree.Cause{Kind: tree.CauseAutonomy, Path: host, Detail: string(plainText(ev.Detail))}, Before: before, After: n.restartBudget(),
 		Sentence: string(describeLocalRestarts(n, fresh, ev)),
 	}
-	es.journal.storeDecision(n, d)
+	is.journal.storeDecision(n, d)
 	return nil
 }
 
 // applyLocalRestarts updates n's life after its node has restarted it. The life is not up until the node
 // reports that it is.
-func (ls *lives) applyLocalRestarts(n *node, crashSeriesEnded bool, newRestarts, countedRestarts int) {
+func (sv *supervision) applyLocalRestarts(n *node, crashSeriesEnded bool, newRestarts, countedRestarts int) {
 	l := n.life
 	if crashSeriesEnded {
 		l.Crashes = 0
@@ -367,7 +367,7 @@ func (ls *lives) applyLocalRestarts(n *node, crashSeriesEnded bool, newRestarts,
 	if l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting {
 		l.Phase, l.Spawned, l.PID, l.Asked = tree.PhaseStarting, false, 0, false
 	}
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // addRestartsToWindow adds restarts with the given ages to n's window, and returns how many it added. If

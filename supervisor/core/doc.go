@@ -20,35 +20,17 @@
 //     own supervisor. If the root gives up, the tree has failed and everything is stopped.
 //     ChildSpec.OnExhausted can change this for a child.
 //
-// # The parts of a Tree
+// # The layers of a Tree
 //
-// A Tree passes each input to one of its parts, and answers questions from their state. Each part is a struct whose fields
-// name the other parts that it uses (parts.go). A part uses only parts above it in this table, except that updater calls turns.
+// A Tree passes each input down through six layers, and answers questions from their state. Each layer can use only those below
+// it in this table. parts.go says what each one owns.
 //
-//	basics, for all parts
-//	  stepEnv, nodeIndex      the time and the level; the spec and the nodes by path
-//	  changeSet, journal      changed children and digests; decisions and histories
-//	state and questions
-//	  namedPools, hostIndex   named instances; lives by node of the cluster
-//	  orderQueue              lives that wait for an order
-//	  reservations, retries   restarts reserved for nodes; series of retries
-//	  plans, revisions        planned restarts and moves; previous specs
-//	  otherTrees              trees before and after this one
-//	  startOrder              starts_after
-//	  extraInstances, forms   extra instances and stand-ins; changes of form
-//	  updates                 the rollout
-//	  composeProject          migrations and the first deploy
-//	  pools                   sizes, each_node members and secrets
-//	  deployWaits, trials     what a deploy waits for; whose failure counts
-//	rules
-//	  lives, jobs             one life; the runs of a job
-//	  orders                  when a life may start or stop
-//	  supervision             strategies, restart limits and escalation
-//	  editor                  rebuilds the nodes
-//	  updater, turns          updates and rollbacks; whose turn it is
-//	  pauses, nodeLosses      inputs about pauses and lost nodes
-//	  events, operator        inputs from nodes and from operators
-//	  library                 inputs from the Go library
+//	inputs       events, lost nodes, pauses, and the commands of operators and of the Go library
+//	updater      new specs and instances; updates and rollbacks; whose turn it is
+//	supervision  lives and jobs, their orders, strategies, restart limits and escalation
+//	deploys      revisions, the rollout, migrations and pools; what a deploy waits for, and whose failure counts
+//	bookkeeping  indexes of lives, reservations, retries and plans; other trees and starts_after
+//	basics       the time, the level, the spec, the nodes, and what a step has changed
 //
 // # Where to read on
 //

@@ -19,63 +19,63 @@ import (
 // A forced drain moves all workers at once, except for the last two kinds.
 
 // onDrain makes the lives on a node stop there and start elsewhere.
-func (tn *turns) onDrain(in tree.Drain) error {
+func (ur *updater) onDrain(in tree.Drain) error {
 	cause := tree.Cause{Kind: tree.CauseDrain, Path: in.Node, Detail: cmp.Or(in.Why, string(newMessage("draining")))}
 	byOperator := in.Why == ""
 	var leaving []*node
-	for _, n := range tn.hosts.workersOnHost(in.Node) {
+	for _, n := range ur.hosts.workersOnHost(in.Node) {
 		if in.Why != "" {
-			tn.lives.rememberDeparture(n)
+			ur.rememberDeparture(n)
 		}
 		switch p := n.effectivePause(); {
 		case p != nil && n.life.Phase != tree.PhaseStopping:
-			tn.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("stays.drained", p.Text()))
-		case byOperator && tn.waitsForEvict(n, in.Force):
+			ur.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("stays.drained", p.Text()))
+		case byOperator && ur.waitsForEvict(n, in.Force):
 		case n.life.Phase != tree.PhaseStopping:
 			leaving = append(leaving, n)
 		default:
 			l := n.life
 			l.Stay, l.Lingers = false, l.Lingers && byOperator && !in.Force
 			l.Spared = l.Spared && byOperator && !in.Force
-			tn.lives.setLife(n, l)
+			ur.setLife(n, l)
 		}
 	}
 	switch {
 	case byOperator && !in.Force:
-		tn.planDrain(leaving, cause)
+		ur.planDrain(leaving, cause)
 	case in.Why != "": // use the same reason as if the node were lost a moment later
-		tn.supervision.restartDisplaced(leaving, startOptions{reason: "failover:" + in.Node}, cause)
+		ur.restartDisplaced(leaving, startOptions{reason: "failover:" + in.Node}, cause)
 	default:
-		tn.supervision.restartDisplaced(leaving, startOptions{reason: string(tree.CauseDrain)}, cause)
+		ur.restartDisplaced(leaving, startOptions{reason: string(tree.CauseDrain)}, cause)
 	}
 	return nil
 }
 
 // waitsForEvict reports whether n stays on a node that an operator drains, until the leader says that it may leave.
-func (tn *turns) waitsForEvict(n *node, force bool) bool {
-	if tn.oldRulesLackTurns() {
+func (ur *updater) waitsForEvict(n *node, force bool) bool {
+	if ur.oldRulesLackTurns() {
 		return false
 	}
 	if n.job != nil || n.parent == nil || n.life.isAtRest() {
 		return false
 	}
-	return n.home != "" || n.hasVolumes() || tn.nodes.spec.HasServiceRules() && !force
+	return n.home != "" || n.hasVolumes() || ur.nodes.spec.HasServiceRules() && !force
 }
 
 // planDrain plans the moves of workers that leave a drained node. Jobs have their own rules.
-func (tn *turns) planDrain(workers []*node, cause tree.Cause) {
-	tn.planMoves(tn.jobs.handleDisplacedJobs(workers, cause), "", cause)
+func (ur *updater) planDrain(workers []*node, cause tree.Cause) {
+	ur.planMoves(ur.handleDisplacedJobs(workers, cause), "", cause)
 }
 
 // onEvict moves the given lives off their node. It ignores those that are over or paused, or already wait to move.
-func (tn *turns) onEvict(in tree.Evict) error {
+func (ur *updater) onEvict(in tree.Evict) error {
 	cause := tree.Cause{Kind: cmp.Or(in.Cause, tree.CauseNodes), Path: in.Node, Detail: string(plainText(in.Why))}
 	if in.Cause == tree.CauseDrain {
 		cause.Detail = string(newMessage("draining"))
 	}
 	var leaving, eachNode []*node
 	for _, life := range in.Lives {
-		switch n := tn.nodes.byPath[life.Path]; {
+		switch n := ur.nodes.byPath[life.Path]; {
 		case n == nil || n.life.Epoch != life.Epoch || n.life.Node != in.Node || !n.mayBeEvicted():
 		case n.home == "":
 			leaving = append(leaving, n)
@@ -87,9 +87,9 @@ func (tn *turns) onEvict(in tree.Evict) error {
 		return tree.ErrStale
 	}
 	slices.SortFunc(leaving, compareStartOrder)
-	tn.supervision.restartDisplaced(eachNode, startOptions{reason: string(tree.CauseDrain)}, cause)
-	tn.compose.stopSparingVolumeUsers(leaving)
-	tn.planMoves(leaving, in.To, cause)
+	ur.restartDisplaced(eachNode, startOptions{reason: string(tree.CauseDrain)}, cause)
+	ur.compose.stopSparingVolumeUsers(leaving)
+	ur.planMoves(leaving, in.To, cause)
 	return nil
 }
 

@@ -16,7 +16,7 @@ import (
 // siblings, a new child starts, and a removed child stops and leaves the tree.
 func (ur *updater) onEdit(in tree.Edit) error {
 	sh := ur.pools.shapeForEdit(&in)
-	if err := ur.editor.validateEdit(in.Spec, sh); err != nil {
+	if err := ur.validateEdit(in.Spec, sh); err != nil {
 		return err
 	}
 	ur.acceptRevision(&in.Spec)
@@ -28,7 +28,7 @@ func (ur *updater) onEdit(in tree.Edit) error {
 	if old := ur.updates.rollout; old.isActive() && old.Base != nil {
 		r.Base, r.BaseRevision, r.Stopped = old.Base, old.BaseRevision, old.Stopped
 	}
-	if old := ur.updates.rollout; old.isActive() && old.Phase != tree.RolloutReverting && ur.trials.continuesRollout(in.Spec) {
+	if old := ur.updates.rollout; old.isActive() && old.Phase != tree.RolloutReverting && ur.continuesRollout(in.Spec) {
 		r.Begun, r.Approved = old.Begun, old.Approved
 		r.keepHalted(old, old.Paused != "")
 		if equalJSON(&ur.nodes.spec, &in.Spec) {
@@ -45,7 +45,7 @@ func (ur *updater) onEdit(in tree.Edit) error {
 	}
 	ur.compose.recordMigrations() // the tree may have become a Compose project only now
 	ur.compose.trackFirstDeploy(0)
-	ur.trials.recordFailing(r, r.Base)
+	ur.recordFailing(r, r.Base)
 	ur.saveVersionForEdit(&in)
 	ur.extras.retryExtras()
 	ur.applySpec(in.Spec, restored, nil, updateCause(in.By), r)
@@ -54,7 +54,7 @@ func (ur *updater) onEdit(in tree.Edit) error {
 
 // CanEdit returns the error that Step would return for the Edit. It changes nothing.
 func (t *Tree) CanEdit(in tree.Edit) error {
-	return t.editor.validateEdit(in.Spec, t.pools.shapeForEdit(&in))
+	return t.validateEdit(in.Spec, t.pools.shapeForEdit(&in))
 }
 
 func (ps *pools) shapeForEdit(in *tree.Edit) tree.Shape {
@@ -79,7 +79,7 @@ func (ur *updater) applySpec(spec tree.Spec, restored *Version, failed *node, ca
 	ur.chooseOldForms(sh.WithScaledWorkers(spec))
 	sh.Extra = ur.pools.extrasForSpec(&spec) // they depend on the old forms
 	protected := ur.compose.spareProtected(failed)
-	e := ur.editor.rebuildNodes(spec, sh, cause, failed)
+	e := ur.rebuildNodes(spec, sh, cause, failed)
 	ur.otherTrees.dropRemovedDependencies()
 	if restored != nil {
 		e.isRollback = true
@@ -95,7 +95,7 @@ func (ur *updater) applySpec(spec tree.Spec, restored *Version, failed *node, ca
 
 // edit is the state of an Edit while it is being carried out.
 type edit struct {
-	*editor
+	*updater
 	old              map[string]*node
 	cause            tree.Cause
 	failed           *node
@@ -163,7 +163,7 @@ func (e *edit) rebuildChild(s *node, path, home string, c *tree.ChildSpec) *node
 		n.inheritDownPhase(s.down)
 		e.added = append(e.added, n)
 	} else {
-		e.lives.reinstateSpared(n, s)
+		e.reinstateSpared(n, s)
 		e.noteChanges(n, c, exclusive, home)
 	}
 	n.parent, n.spec, n.exclusive = s, c, exclusive
@@ -220,7 +220,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 		return
 	}
 	if n.job != nil || c.Job != nil {
-		e.lives.setSkipped(n, false)
+		e.setSkipped(n, false)
 		e.updateJob(n, c, home)
 		return
 	}
@@ -322,7 +322,7 @@ func (e *edit) removeChild(n *node) {
 	e.nodes.keepUntilStopped(n)
 	if !wasLeaving {
 		e.journal.recordDecision(n, tree.VerdictRemove, e.cause, newMessage("leaves"))
-		e.lives.stopLife(n, phaseRemoved, startOptions{})
+		e.stopLife(n, phaseRemoved, startOptions{})
 	}
 }
 
@@ -340,7 +340,7 @@ func (n *node) detachFromTree() {
 func (e *edit) startAddedAndChanged(wasFailed bool) {
 	e.reviewSkipped(wasFailed)
 	if wasFailed {
-		e.supervision.restartSupervisor(e.nodes.root, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
+		e.restartSupervisor(e.nodes.root, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
 	}
 	e.startFixedSupervisors()
 	e.reviseUnstartedRuns()
@@ -361,17 +361,17 @@ func (e *edit) restartChanged(c change, wasFailed bool) {
 		return
 	case down != "":
 		if c.n.life.Then == phaseRemoved { // it is in the spec again, but its supervisor does not run
-			e.lives.stopLife(c.n, down, startOptions{})
+			e.stopLife(c.n, down, startOptions{})
 		}
 		return
 	case c.n.life.isStoppedByOperator(), wasFailed && c.stay, c.n.staysFinished() && !c.immediate:
 		return
 	case e.staysStopped(c.n):
-		e.lives.stopLife(c.n, tree.PhaseStopped, startOptions{})
+		e.stopLife(c.n, tree.PhaseStopped, startOptions{})
 		return
 	case c.n.job != nil:
 		if !e.isRenewedInThisStep(c.n) {
-			e.jobs.scheduleJob(c.n, e.cause)
+			e.scheduleJob(c.n, e.cause)
 		}
 		return
 	case !c.immediate && !wasFailed && e.waitsForRollout(c.n), e.compose.keepsRunningForMigration(c.n):
@@ -381,14 +381,14 @@ func (e *edit) restartChanged(c change, wasFailed bool) {
 	case c.n.effectivePause() != nil:
 		if l := c.n.life; !c.stay && l.Stay { // it is stopping, and was going to restart on the same node
 			l.Stay = false
-			e.lives.setLife(c.n, l)
+			e.setLife(c.n, l)
 		}
 		e.keepSpecUntilResume(c.n, c.previous, e.cause)
 		return
 	case c.returns && !wasFailed:
 		e.keepProvenRevision(c.n)
 	}
-	e.lives.startNextLife(c.n, startOptions{stay: c.stay, reason: string(e.cause.Kind)})
+	e.startNextLife(c.n, startOptions{stay: c.stay, reason: string(e.cause.Kind)})
 	if !wasFailed {
 		e.journal.recordDecision(c.n, tree.VerdictRestart, e.cause, e.describeRestart(c.n))
 	}
@@ -407,7 +407,7 @@ func (e *edit) startAdded(n *node, wasFailed bool) {
 			e.keepProvenRevision(n)
 		}
 		if !e.restartInNewForm(n) {
-			e.supervision.startWorker(n, e.cause)
+			e.startWorker(n, e.cause)
 		}
 		if e.cause.Kind == tree.CauseUpdate && !wasFailed && n.job == nil && n.nextSpec == nil && e.updates.rollout.policyOwner(n) != nil {
 			n.watch = &watch{Since: e.at.Time, New: true}

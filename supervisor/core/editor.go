@@ -5,77 +5,55 @@ import (
 	"github.com/selfware/selfware/tree/message"
 )
 
-// editor builds the nodes of a tree, and rebuilds them for another spec or other instances (edit.go).
-type editor struct {
-	*basics
-	named        *namedPools
-	queue        *orderQueue
-	reservations *reservations
-	retries      *retries
-	plans        *plans
-	otherTrees   *otherTrees
-	startOrder   *startOrder
-	extras       *extraInstances
-	forms        *forms
-	updates      *updates
-	compose      *composeProject
-	pools        *pools
-	lives        *lives
-	jobs         *jobs
-	supervision  *supervision
-
-	// preallocated are nodes that were allocated together, which is cheaper. Each of them keeps all
-	// others in memory, so this is only for the first children of an in-process supervisor.
-	preallocated []node
-}
+// This file builds the nodes of a tree. edit.go rebuilds them for another spec or other instances.
 
 // setRoot gives an empty tree its nodes.
-func (ed *editor) setRoot(root *node) {
-	spec := &ed.nodes.spec
-	ed.nodes.root = root
-	ed.nodes.root.supervisorRules = &supervisorRules{strategy: spec.Strategy, policy: spec.RestartPolicy, autoShutdown: spec.AutoShutdown}
-	ed.nodes.root.inheritExclusive(spec.Exclusive)
-	ed.renumberNodes()
-	ed.otherTrees.updateStartsBlocked()
-	ed.otherTrees.markWaiting()
+func (ur *updater) setRoot(root *node) {
+	spec := &ur.nodes.spec
+	ur.nodes.root = root
+	ur.nodes.root.supervisorRules = &supervisorRules{strategy: spec.Strategy, policy: spec.RestartPolicy, autoShutdown: spec.AutoShutdown}
+	ur.nodes.root.inheritExclusive(spec.Exclusive)
+	ur.renumberNodes()
+	ur.otherTrees.updateStartsBlocked()
+	ur.otherTrees.markWaiting()
 }
 
 // newNode returns a preallocated node if one is left, and otherwise allocates one.
-func (ed *editor) newNode() *node {
-	if len(ed.preallocated) == 0 {
+func (ur *updater) newNode() *node {
+	if len(ur.preallocated) == 0 {
 		return new(node)
 	}
-	n := &ed.preallocated[0]
-	ed.preallocated = ed.preallocated[1:]
+	n := &ur.preallocated[0]
+	ur.preallocated = ur.preallocated[1:]
 	return n
 }
 
 // buildSubtree makes the nodes of a subtree. All are stopped.
-func (ed *editor) buildSubtree(path string, parent *node, spec *tree.ChildSpec, children []tree.ChildSpec) *node {
-	n := ed.newNode()
+func (ur *updater) buildSubtree(path string, parent *node, spec *tree.ChildSpec, children []tree.ChildSpec) *node {
+	n := ur.newNode()
 	n.path, n.parent, n.spec = path, parent, spec
 	n.life.Phase = tree.PhaseStopped
-	ed.nodes.byPath[path] = n
-	ed.changes.invalidateDigest(n)
+	ur.nodes.byPath[path] = n
+	ur.changes.invalidateDigest(n)
 	if spec != nil && spec.Supervisor != nil {
 		n.supervisorRules = &supervisorRules{strategy: spec.Supervisor.Strategy, policy: spec.Supervisor.RestartPolicy, autoShutdown: spec.Supervisor.AutoShutdown}
 	}
 	if len(children) > 0 {
 		n.children = make([]*node, 0, len(children))
-		ed.pools.eachChild(n, children, func(path, home string, c *tree.ChildSpec) { ed.buildChild(n, path, c).home = home })
+		ur.pools.eachChild(n, children, func(path, home string, c *tree.ChildSpec) { ur.buildChild(n, path, c).home = home })
 	}
 	if n.isWorker() {
 		n.notUp = 1
 		if spec.Job != nil {
-			n.job = ed.newJob()
+			n.job = ur.newJob()
 		}
 	}
 	return n
 }
 
 // buildChild adds a subtree to s.
-func (ed *editor) buildChild(s *node, path string, c *tree.ChildSpec) *node {
-	n := ed.buildSubtree(path, s, c, c.Children)
+func (ur *updater) buildChild(s *node, path string, c *tree.ChildSpec) *node {
+	n := ur.buildSubtree(path, s, c, c.Children)
 	s.children = append(s.children, n)
 	s.notUp += n.notUp
 	return n
@@ -83,76 +61,76 @@ func (ed *editor) buildChild(s *node, path string, c *tree.ChildSpec) *node {
 
 // renumberNodes sets every node's index among its siblings and in start order, and recomputes the fields
 // of the tree that depend on the shape.
-func (ed *editor) renumberNodes() {
+func (ur *updater) renumberNodes() {
 	ord := 0
-	ed.nodes.jobs, *ed.named = nil, namedPools{}
-	ed.startOrder.clearStartOrder()
-	ed.nodes.root.walk(func(n *node) {
+	ur.nodes.jobs, ur.named = nil, namedPools{}
+	ur.startOrder.clearStartOrder()
+	ur.nodes.root.walk(func(n *node) {
 		if n.isNamed() {
 			n.pos, n.ord = 0, n.parent.ord
-			ed.named.addPlaced(n, n.life.Node, +1)
+			ur.named.addPlaced(n, n.life.Node, +1)
 			return
 		}
 		n.ord = ord
 		ord++
-		ed.startOrder.addToStartOrder(n)
+		ur.startOrder.addToStartOrder(n)
 		if n.spec.IsNamedPool() {
-			ed.named.addPool(n)
-			ed.startOrder.addToStartOrder(&node{parent: n, spec: &n.spec.Children[0]}) // for all instances that it has or will get
+			ur.named.addPool(n)
+			ur.startOrder.addToStartOrder(&node{parent: n, spec: &n.spec.Children[0]}) // for all instances that it has or will get
 		}
 		if n.job != nil {
-			ed.nodes.jobs = append(ed.nodes.jobs, n)
+			ur.nodes.jobs = append(ur.nodes.jobs, n)
 		}
 		n.renumberChildren()
 	})
-	ed.nodes.size = ord + ed.named.countInstances()
-	ed.pools.recountSizes()
-	ed.nodes.addresses, ed.nodes.routes = ed.nodes.spec.Addresses(), ed.nodes.spec.Routes()
+	ur.nodes.size = ord + ur.named.countInstances()
+	ur.pools.recountSizes()
+	ur.nodes.addresses, ur.nodes.routes = ur.nodes.spec.Addresses(), ur.nodes.spec.Routes()
 }
 
-func (ed *editor) newEdit(cause tree.Cause) *edit {
-	return &edit{editor: ed, old: ed.nodes.byPath, cause: cause}
+func (ur *updater) newEdit(cause tree.Cause) *edit {
+	return &edit{updater: ur, old: ur.nodes.byPath, cause: cause}
 }
 
 // rebuildNodes makes the nodes of the tree match a spec and a shape. It starts nothing: call
 // startAddedAndChanged on the result for that.
-func (ed *editor) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, failed *node) *edit {
-	e := ed.newEdit(cause)
+func (ur *updater) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, failed *node) *edit {
+	e := ur.newEdit(cause)
 	e.failed = failed
-	ed.nodes.spec = spec
-	ed.pools.setShape(sh)
-	ed.nodes.byPath, ed.nodes.leaving = make(map[string]*node, len(e.old)), nil
-	ed.nodes.root.strategy, ed.nodes.root.exclusive, ed.nodes.root.autoShutdown = spec.Strategy, spec.Exclusive, spec.AutoShutdown
-	ed.nodes.root.setRestartPolicy(spec.RestartPolicy)
-	ed.nodes.byPath[ed.nodes.root.path] = ed.nodes.root
-	ed.nodes.root.children = e.rebuildChildren(ed.nodes.root, sh.Outline(ed.compose.withOldForms(spec)).Children)
-	ed.renumberNodes()
+	ur.nodes.spec = spec
+	ur.pools.setShape(sh)
+	ur.nodes.byPath, ur.nodes.leaving = make(map[string]*node, len(e.old)), nil
+	ur.nodes.root.strategy, ur.nodes.root.exclusive, ur.nodes.root.autoShutdown = spec.Strategy, spec.Exclusive, spec.AutoShutdown
+	ur.nodes.root.setRestartPolicy(spec.RestartPolicy)
+	ur.nodes.byPath[ur.nodes.root.path] = ur.nodes.root
+	ur.nodes.root.children = e.rebuildChildren(ur.nodes.root, sh.Outline(ur.compose.withOldForms(spec)).Children)
+	ur.renumberNodes()
 	e.removeDroppedChildren()
 	e.removeOldForms()
-	ed.plans.forgetPlansOfRemoved()
-	ed.lives.recomputeCounters()
-	ed.changes.markChanged(ed.nodes.root)
+	ur.plans.forgetPlansOfRemoved()
+	ur.recomputeCounters()
+	ur.changes.markChanged(ur.nodes.root)
 	for _, n := range e.touched {
-		ed.changes.markChanged(n)
+		ur.changes.markChanged(n)
 	}
 	return e
 }
 
 // validateEdit returns an error if the tree cannot take the spec s. It changes nothing.
-func (ed *editor) validateEdit(s tree.Spec, sh tree.Shape) error {
+func (ur *updater) validateEdit(s tree.Spec, sh tree.Shape) error {
 	switch err := s.Validate(); {
-	case ed.nodes.deleting:
-		return refusalError("deleting", text(ed.nodes.spec.Name))
+	case ur.nodes.deleting:
+		return refusalError("deleting", text(ur.nodes.spec.Name))
 	case err != nil:
 		return refusalError("spec", message.Of(err))
-	case s.Name != ed.nodes.spec.Name:
-		return refusalError("other-name", text(ed.nodes.spec.Name), text(s.Name))
+	case s.Name != ur.nodes.spec.Name:
+		return refusalError("other-name", text(ur.nodes.spec.Name), text(s.Name))
 	}
 	if err := checkSizeOnNodes(&s, len(sh.Members)); err != nil {
 		return refusalError("spec", message.Of(err))
 	}
-	if err := ed.pools.validateKeepsNames(&s, len(sh.Members)); err != nil {
+	if err := ur.pools.validateKeepsNames(&s, len(sh.Members)); err != nil {
 		return err
 	}
-	return ed.forms.validateFormChanges(s.Name, sh.Expand(s).Children)
+	return ur.forms.validateFormChanges(s.Name, sh.Expand(s).Children)
 }

@@ -14,7 +14,7 @@ func (t *Tree) EstimateRollout() (longest time.Duration) {
 		return 0
 	}
 	for _, w := range t.updates.groups {
-		longest = max(longest, time.Duration(t.updater.countRounds(w))*w.policy.MinReady)
+		longest = max(longest, time.Duration(t.countRounds(w))*w.policy.MinReady)
 	}
 	return longest
 }

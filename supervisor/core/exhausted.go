@@ -77,7 +77,7 @@ func (env *stepEnv) withoutRetryMax(c *tree.ChildSpec) *tree.ChildSpec {
 func (e *edit) startFixedSupervisors() {
 	for _, s := range e.fixedSupervisors {
 		if s.down == tree.PhaseFailed && !s.hasDownAncestor() { // otherwise it starts, or has started, with a supervisor above
-			e.supervision.restartSupervisor(s, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
+			e.restartSupervisor(s, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
 		}
 	}
 }

@@ -38,9 +38,9 @@ import "github.com/selfware/selfware/tree"
 
 // onChildRequest handles the request of a running child to be moved, or to be restarted because a watched file
 // has changed.
-func (es *events) onChildRequest(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+func (is *inputs) onChildRequest(n *node, ev tree.ChildEvent, nodeUsable bool) error {
 	if ev.Word == tree.VerdictRestart && len(n.spec.Program.WatchFiles) > 0 {
-		return es.turns.onFilesChanged(n, ev, nodeUsable)
+		return is.onFilesChanged(n, ev, nodeUsable)
 	}
 	l := n.life
 	if l.Phase == tree.PhaseStopping || l.Asked || !nodeUsable || n.job != nil {
@@ -53,19 +53,19 @@ func (es *events) onChildRequest(n *node, ev tree.ChildEvent, nodeUsable bool) e
 		return refusalError("asks.each", text(n.path))
 	}
 	l.Asked = true
-	es.lives.setLife(n, l)
+	is.setLife(n, l)
 	cause := tree.Cause{Kind: tree.CauseWord, Path: n.path, Detail: string(ev.Said())}
 	if p := n.effectivePause(); p != nil {
-		es.journal.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.paused", p.Text()))
+		is.journal.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.paused", p.Text()))
 		return nil
 	}
 	period := n.parent.policy.MaxSeconds
-	if n.readRestartState().askedUntil > 0 && es.at.Time <= n.readRestartState().askedUntil {
-		es.journal.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.again", durationText(period)))
+	if n.readRestartState().askedUntil > 0 && is.at.Time <= n.readRestartState().askedUntil {
+		is.journal.recordDecision(n, tree.VerdictStay, cause, newMessage("asks.again", durationText(period)))
 		return nil
 	}
-	n.mutableRestartState().askedUntil = es.at.Time + period
-	es.lives.startNextLife(n, startOptions{avoid: []string{l.Node}, reason: "move"})
-	es.journal.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("asks"))
+	n.mutableRestartState().askedUntil = is.at.Time + period
+	is.startNextLife(n, startOptions{avoid: []string{l.Node}, reason: "move"})
+	is.journal.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("asks"))
 	return nil
 }

@@ -11,47 +11,33 @@ import (
 // revision that a rollback would restore. left_behind.go lets the update go on without them, and accepted.go decides which
 // revision that is.
 
-// trials judges workers in an update: which were failing before it, and whose failure counts.
-type trials struct {
-	*basics
-	named      *namedPools
-	plans      *plans
-	otherTrees *otherTrees
-	startOrder *startOrder
-	extras     *extraInstances
-	updates    *updates
-	compose    *composeProject
-	pools      *pools
-	waits      *deployWaits
-}
-
 // crashSeriesGap is the longest run between two crashes that belong to one series.
 const crashSeriesGap = time.Minute
 
 // recordFailing fills in next.Failing and next.Down. Call it before next replaces the rollout. base is the spec that the workers
 // ran before.
-func (tr *trials) recordFailing(next *rollout, base *tree.Spec) {
-	if tr.oldRulesLackFailing() {
-		tr.recordServed(next)
+func (dp *deploys) recordFailing(next *rollout, base *tree.Spec) {
+	if dp.oldRulesLackFailing() {
+		dp.recordServed(next)
 		return
 	}
-	outline := tr.pools.currentShape().Outline(*base)
+	outline := dp.pools.currentShape().Outline(*base)
 	next.ListsFailing = true
-	next.Failing = tr.listWorkers(func(n *node) bool { return tr.failsWith(outline, n) })
-	next.Down = tr.listWorkers(func(n *node) bool {
+	next.Failing = dp.listWorkers(func(n *node) bool { return dp.failsWith(outline, n) })
+	next.Down = dp.listWorkers(func(n *node) bool {
 		isDown := n.job == nil && !n.life.isServing() && !n.life.hasFinished()
-		return tr.judgeWith(outline, n, isDown, tr.updates.rollout.listsAsDown(n))
+		return dp.judgeWith(outline, n, isDown, dp.updates.rollout.listsAsDown(n))
 	})
 }
 
 // listWorkers returns the sorted paths of the workers that pass a test. If all instances of a child pass it, the list has the
 // child instead, which also covers instances that are added later.
-func (tr *trials) listWorkers(test func(*node) bool) (paths []string) {
-	tr.nodes.root.walk(func(child *node) {
+func (dp *deploys) listWorkers(test func(*node) bool) (paths []string) {
+	dp.nodes.root.walk(func(child *node) {
 		if child.instanceParentPath() != "" || !child.isWorker() && (child.spec == nil || !child.spec.Many()) {
 			return
 		}
-		workers := slices.DeleteFunc(child.workersInSubtree(), func(n *node) bool { return tr.extras.isExtra(n) || n.life.isStoppedByOperator() })
+		workers := slices.DeleteFunc(child.workersInSubtree(), func(n *node) bool { return dp.extras.isExtra(n) || n.life.isStoppedByOperator() })
 		listed := slices.DeleteFunc(slices.Clone(workers), func(n *node) bool { return !test(n) })
 		if len(listed) > 0 && len(listed) == len(workers) {
 			listed = []*node{child}
@@ -72,18 +58,18 @@ func isListed(paths []string, n *node) bool {
 }
 
 // failsWith reports whether the worker n fails with its program in an outline.
-func (tr *trials) failsWith(outline tree.Spec, n *node) bool {
-	return tr.judgeWith(outline, n, tr.isFailing(n), tr.wasFailing(n))
+func (dp *deploys) failsWith(outline tree.Spec, n *node) bool {
+	return dp.judgeWith(outline, n, dp.isFailing(n), dp.wasFailing(n))
 }
 
 // judgeWith returns what is observed now if the worker n has its program in an outline, or the one that it keeps. If it has another program by now, only
 // what the current rollout has recorded can tell. The same holds while it tries a new secret or file for others: no rollback takes
 // that change back, so a rollback that went on without n would spread it.
-func (tr *trials) judgeWith(outline tree.Spec, n *node, observed, recorded bool) bool {
+func (dp *deploys) judgeWith(outline tree.Spec, n *node, observed, recorded bool) bool {
 	triesForOthers := func() bool {
-		return n.isOnTrial() && slices.ContainsFunc(tr.nodes.root.workersInSubtree(), (*node).waitsForUntriedChange)
+		return n.isOnTrial() && slices.ContainsFunc(dp.nodes.root.workersInSubtree(), (*node).waitsForUntriedChange)
 	}
-	hasItsProgram := func() bool { return tr.hasSameWorker(outline, n.pathInSpec(), n.spec) || tr.updates.keepsItsProgram(n) }
+	hasItsProgram := func() bool { return dp.hasSameWorker(outline, n.pathInSpec(), n.spec) || dp.updates.keepsItsProgram(n) }
 	if recorded != observed && (!hasItsProgram() || triesForOthers()) {
 		return recorded
 	}
@@ -91,11 +77,11 @@ func (tr *trials) judgeWith(outline tree.Spec, n *node, observed, recorded bool)
 }
 
 // wasFailing reports whether the worker n was failing before the current rollout.
-func (tr *trials) wasFailing(n *node) bool {
-	if tr.updates.oldRulesBeganRollout() {
-		return tr.wasFailingByOldRules(n)
+func (dp *deploys) wasFailing(n *node) bool {
+	if dp.updates.oldRulesBeganRollout() {
+		return dp.wasFailingByOldRules(n)
 	}
-	return tr.updates.rollout != nil && isListed(tr.updates.rollout.Failing, n)
+	return dp.updates.rollout != nil && isListed(dp.updates.rollout.Failing, n)
 }
 
 // listsAsDown reports whether the worker n did not serve when the rollout began. r may be nil.
@@ -104,26 +90,26 @@ func (r *rollout) listsAsDown(n *node) bool { return r != nil && isListed(r.Down
 // forgetIfRecovered is called before n gets its turn. If n works by then, the update answers for its child.
 func (ur *updater) forgetIfRecovered(n *node) {
 	r := ur.updates.rollout
-	if r.Base != nil && ur.trials.wasFailing(n) && ur.nodes.isSteady(n) && !ur.trials.failsWith(ur.pools.currentShape().Outline(*r.Base), n) {
+	if r.Base != nil && ur.wasFailing(n) && ur.nodes.isSteady(n) && !ur.failsWith(ur.pools.currentShape().Outline(*r.Base), n) {
 		r.Failing = slices.DeleteFunc(slices.Clone(r.Failing), func(path string) bool { return path == n.path || path == n.pathInSpec() })
 	}
 }
 
 // isFailing reports whether there is evidence that the worker n does not work. One crash, a slow start and a lost node are no
 // such evidence.
-func (tr *trials) isFailing(n *node) bool {
+func (dp *deploys) isFailing(n *node) bool {
 	l := &n.life
 	switch {
-	case n.job != nil, l.isStoppedByOperator(), l.hasFinished(), tr.nodes.isSteady(n):
+	case n.job != nil, l.isStoppedByOperator(), l.hasFinished(), dp.nodes.isSteady(n):
 		return false
 	case l.Phase == tree.PhaseFailed, n.heldStart() == heldFirstStart:
 		return true
-	case tr.compose.IsProject && tr.compose.FirstDeploy == firstDeployUnfinished && !tr.compose.hasWorked(n, 0):
+	case dp.compose.IsProject && dp.compose.FirstDeploy == firstDeployUnfinished && !dp.compose.hasWorked(n, 0):
 		return true
-	case l.Phase == tree.PhasePending && l.Last == "" && !l.Away && tr.at.Time >= l.Since+placementWait:
+	case l.Phase == tree.PhasePending && l.Last == "" && !l.Away && dp.at.Time >= l.Since+placementWait:
 		return true // no node has ever had room for it
 	}
-	return tr.nodes.staysUnready(n) || tr.keepsFailing(n)
+	return dp.nodes.staysUnready(n) || dp.keepsFailing(n)
 }
 
 // staysUnready reports whether a process of the worker n has not been ready for too long, and n has not served since. A start may
@@ -160,13 +146,13 @@ func (l *life) hasServed() bool {
 
 // keepsFailing reports whether the history of n ends with two failures of its present program, or with a rollout that has
 // not cured it. A long run ends such a series.
-func (tr *trials) keepsFailing(n *node) bool {
+func (dp *deploys) keepsFailing(n *node) bool {
 	var failures int
 	var runEnded time.Duration // the end of the run that followed the decision; 0 if it has not served yet
 	if n.life.hasServed() {
-		runEnded = tr.at.Time
+		runEnded = dp.at.Time
 	}
-	for _, d := range slices.Backward(tr.journal.appendHistory(n, nil)) {
+	for _, d := range slices.Backward(dp.journal.appendHistory(n, nil)) {
 		if !slices.Contains([]tree.Verdict{tree.VerdictRestart, tree.VerdictMove, tree.VerdictUpdate}, d.Verdict) {
 			continue
 		}
@@ -176,7 +162,7 @@ func (tr *trials) keepsFailing(n *node) bool {
 		case d.Verdict == tree.VerdictUpdate: // see leaveBehind
 			return true
 		case d.Cause.Kind == tree.CauseUpdate, d.Cause.Kind == tree.CauseRevert:
-			return tr.wasFailing(n)
+			return dp.wasFailing(n)
 		case followsFailure(&d):
 			failures += d.Times()
 		}

@@ -33,7 +33,7 @@ func TestServiceThatHadNotServedAtLevel7CountsAsFailing(t *testing.T) {
 	p.expect("[t/web] false []", r.Served, r.ListsFailing, r.Failing)
 
 	p.playHistory("level 8, wait 1s")
-	p.expect("false true", p.tree.trials.wasFailing(p.inspect("t/web").n), p.tree.trials.wasFailing(p.inspect("t/side").n))
+	p.expect("false true", p.tree.wasFailing(p.inspect("t/web").n), p.tree.wasFailing(p.inspect("t/side").n))
 }
 
 func TestOnlyTheWorkerThatRecoversBeforeItsTurnIsNoLongerFailing(t *testing.T) {
@@ -62,7 +62,7 @@ func TestWhichFailuresFormASeries(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newShop(t, failingLevel, "a")
 			p.playHistory(c.steps)
-			p.expect(c.want, p.tree.trials.isFailing(p.inspect("t/a").n))
+			p.expect(c.want, p.tree.isFailing(p.inspect("t/a").n))
 		})
 	}
 }
@@ -70,7 +70,7 @@ func TestWhichFailuresFormASeries(t *testing.T) {
 func TestExitsWithCode0BeyondTheRestartLimitAreFailures(t *testing.T) {
 	p := newShop(t, failingLevel, "a max_restarts=0 on_exhausted=10s")
 	p.play("exit t/a", "settle", "exit t/a")
-	p.expect("true", p.tree.trials.isFailing(p.inspect("t/a").n))
+	p.expect("true", p.tree.isFailing(p.inspect("t/a").n))
 }
 
 func TestServiceThatDoesNotServeIsFailingOnlyDuringTheFirstDeploy(t *testing.T) {
@@ -82,7 +82,7 @@ func TestServiceThatDoesNotServeIsFailingOnlyDuringTheFirstDeploy(t *testing.T) 
 		t.Run(steps, func(t *testing.T) {
 			p := newProjectWith(t, failingLevel, "a")
 			p.playHistory(steps)
-			p.expect(want, p.tree.compose.FirstDeploy, p.tree.trials.isFailing(p.inspect("t/a").n))
+			p.expect(want, p.tree.compose.FirstDeploy, p.tree.isFailing(p.inspect("t/a").n))
 		})
 	}
 }

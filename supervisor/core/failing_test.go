@@ -68,7 +68,7 @@ func TestWorkerThatCannotStartIsFailing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newPlayerAt(t, failingLevel, servedPolicy+"\n  "+strings.ReplaceAll(c.children, "; ", "\n  "), "start")
 			p.playHistory(c.steps)
-			p.expect(c.want, p.tree.trials.isFailing(p.tree.nodes.byPath["t/a"]))
+			p.expect(c.want, p.tree.isFailing(p.tree.nodes.byPath["t/a"]))
 		})
 	}
 }
@@ -100,11 +100,11 @@ func TestUnreadyWorkerIsFailingButASlowStartIsNot(t *testing.T) {
 			c.play(p)
 			a, since := p.tree.nodes.byPath["t/a"], p.tree.at.Time
 			p.tree.at.Time = since + c.patience - 1
-			p.expect("true", p.tree.trials.isFailing(a) == (c.patience == 0))
+			p.expect("true", p.tree.isFailing(a) == (c.patience == 0))
 			p.tree.at.Time++
-			p.expect("true", p.tree.trials.isFailing(a))
+			p.expect("true", p.tree.isFailing(a))
 			p.play("ready t/a")
-			p.expect("false", p.tree.trials.isFailing(a))
+			p.expect("false", p.tree.isFailing(a))
 		})
 	}
 }

@@ -8,19 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// supervision applies the strategies and restart limits: it restarts, starts and stops groups, and escalates.
-type supervision struct {
-	*basics
-	queue        *orderQueue
-	reservations *reservations
-	retries      *retries
-	otherTrees   *otherTrees
-	updates      *updates
-	compose      *composeProject
-	lives        *lives
-	jobs         *jobs
-	orders       *orders
-}
+// This file applies the strategies and restart limits: it restarts, starts and stops groups, and escalates.
 
 // handleFailure handles the failure of a child. Within the restart limit, it counts a restart, and
 // restarts the group or moves the child. Beyond the limit, the supervisor gives up, unless the child has
@@ -146,7 +134,7 @@ func (sv *supervision) restartGroup(n *node, r startOptions) {
 			sv.restartInGroup(y, false, sibling, cause)
 		case n.isWorker():
 			n.life.Restarts++
-			sv.lives.startNextLife(n, r)
+			sv.startNextLife(n, r)
 		default:
 			why := tree.CauseEscalation
 			if r.reason == string(tree.CauseShutdown) {
@@ -193,18 +181,18 @@ func (sv *supervision) restartInGroup(y *node, parentRestarts bool, r startOptio
 	}
 	switch {
 	case y.life.isStoppedByOperator():
-		sv.lives.joinStopsToBatch(y)
+		sv.joinStopsToBatch(y)
 	case y.life.Skipped:
-		sv.lives.keepSkipped(y, cause)
+		sv.keepSkipped(y, cause)
 	case y.life.Epoch == sv.epoch, y.life.isRestarting() && y.life.Next == sv.epoch: // it already starts in this batch
 	case y.job != nil:
-		sv.jobs.restartJob(y, r, cause)
+		sv.restartJob(y, r, cause)
 	case y.spec.RestartType == tree.Temporary && !parentRestarts && !y.owesRun:
 		sv.endTemporaryWorker(y, cause)
 	case y.life.Phase == tree.PhaseFailed && !parentRestarts: // it stays failed
 	default:
 		y.life.Restarts++
-		sv.lives.startNextLife(y, r)
+		sv.startNextLife(y, r)
 		sv.journal.recordDecision(y, tree.VerdictRestart, cause, newMessage("restarts.group"))
 	}
 }
@@ -215,10 +203,10 @@ func (sv *supervision) endTemporaryWorker(y *node, cause tree.Cause) {
 	case l.Phase == tree.PhaseFinished, l.Phase == tree.PhaseFailed:
 		return
 	case l.Phase == tree.PhaseStopping && l.Then == tree.PhaseFinished:
-		sv.lives.joinStopsToBatch(y) // this was decided before
+		sv.joinStopsToBatch(y) // this was decided before
 		return
 	}
-	sv.lives.stopLife(y, tree.PhaseFinished, startOptions{})
+	sv.stopLife(y, tree.PhaseFinished, startOptions{})
 	sv.journal.recordDecision(y, tree.VerdictStop, cause, newMessage("stops.temporary"))
 }
 
@@ -226,7 +214,7 @@ func (sv *supervision) restartSupervisorInGroup(y *node, parentRestarts bool, r 
 	temporary := y.spec.RestartType == tree.Temporary && !parentRestarts
 	switch {
 	case y.down == tree.PhaseStopped, y.down != "" && temporary, y.hasGivenUp() && !parentRestarts:
-		sv.lives.joinStopsToBatch(y)
+		sv.joinStopsToBatch(y)
 	case temporary:
 		sv.endTemporarySupervisor(y, tree.PhaseFinished, cause)
 	default:
@@ -236,10 +224,10 @@ func (sv *supervision) restartSupervisorInGroup(y *node, parentRestarts bool, r 
 
 // joinStopsToBatch moves the stops that are under way at and below y into the current batch. The group
 // then waits for these stops, even if no new life follows them.
-func (ls *lives) joinStopsToBatch(y *node) {
+func (sv *supervision) joinStopsToBatch(y *node) {
 	for _, n := range y.workersInSubtree() {
 		if n.life.Phase == tree.PhaseStopping {
-			ls.stopLife(n, n.life.Then, startOptions{})
+			sv.stopLife(n, n.life.Then, startOptions{})
 		}
 	}
 }
@@ -273,7 +261,7 @@ func (sv *supervision) giveUp(n *node, cause tree.Cause, before tree.Budget) {
 		Cause: cause, Before: before, After: before, Sentence: string(newMessage(gives, text(s.path))),
 	})
 	if n.isWorker() {
-		sv.lives.setIdlePhase(n, tree.PhaseFailed)
+		sv.setIdlePhase(n, tree.PhaseFailed)
 	}
 	up := tree.Cause{Kind: tree.CauseEscalation, Path: n.path, Detail: string(newMessage(gave, text(n.path), text(cause.Detail)))}
 	switch {
@@ -322,14 +310,14 @@ func (sv *supervision) endSubtree(s *node, then tree.Phase) {
 		}
 		switch l := n.life; {
 		case l.Phase == tree.PhasePaused:
-			sv.lives.setIdlePhase(n, then)
+			sv.setIdlePhase(n, then)
 		case n.job != nil && l.isOnSchedule():
-			sv.lives.stopLife(n, then, startOptions{})
+			sv.stopLife(n, then, startOptions{})
 		case l.isSettled() && !l.mayHaveProcess() && !l.Away:
 		case l.Phase == tree.PhaseStopping && l.Then != tree.PhasePending && l.Then != tree.PhasePaused: // treat it like a life that has ended
-			sv.lives.joinStopsToBatch(n)
+			sv.joinStopsToBatch(n)
 		default:
-			sv.lives.stopLife(n, then, startOptions{})
+			sv.stopLife(n, then, startOptions{})
 		}
 	})
 }

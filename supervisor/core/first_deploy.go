@@ -34,19 +34,19 @@ func (cp *composeProject) isCorrecting() bool {
 
 // isCorrectionWorthRollback reports whether a correction that has failed has changed a service that worked before it. It is
 // false while a migration has never succeeded, because the rollback would run that migration again. failed may be nil.
-func (tr *trials) isCorrectionWorthRollback(failed *node) bool {
-	if tr.oldRulesLackFailing() {
-		return tr.updates.hasServed(failed)
+func (dp *deploys) isCorrectionWorthRollback(failed *node) bool {
+	if dp.oldRulesLackFailing() {
+		return dp.updates.hasServed(failed)
 	}
-	for _, path := range appendMigrationPaths(nil, tr.nodes.spec.Name, tr.updates.rollout.Base.Children) {
-		if m := tr.nodes.byPath[path]; m == nil || slices.ContainsFunc(m.workersInSubtree(), tr.wasFailing) {
+	for _, path := range appendMigrationPaths(nil, dp.nodes.spec.Name, dp.updates.rollout.Base.Children) {
+		if m := dp.nodes.byPath[path]; m == nil || slices.ContainsFunc(m.workersInSubtree(), dp.wasFailing) {
 			return false
 		}
 	}
-	base := tr.pools.currentShape().Outline(*tr.updates.rollout.Base)
-	return slices.ContainsFunc(tr.nodes.root.workersInSubtree(), func(n *node) bool {
+	base := dp.pools.currentShape().Outline(*dp.updates.rollout.Base)
+	return slices.ContainsFunc(dp.nodes.root.workersInSubtree(), func(n *node) bool {
 		was, _ := childAt(base, n.pathInSpec())
-		return was != nil && n.job == nil && !tr.startOrder.mustFinish(n) && !tr.wasFailing(n) && !tr.hasSameWorker(base, n.pathInSpec(), n.spec)
+		return was != nil && n.job == nil && !dp.startOrder.mustFinish(n) && !dp.wasFailing(n) && !dp.hasSameWorker(base, n.pathInSpec(), n.spec)
 	})
 }
 

@@ -18,8 +18,7 @@ import (
 
 // forms makes the new form of a child wait for its old form.
 type forms struct {
-	*basics
-	queue *orderQueue
+	*bookkeeping
 
 	oldFormWorkers map[string]int // how many workers of the old form are stopping, by path; derived
 }
@@ -73,7 +72,7 @@ func (e *edit) nodeForNewForm(old *node) *node {
 	n := e.nodes.outgoing[path]
 	delete(e.nodes.outgoing, path)
 	if n != nil && n.life.Lingers {
-		e.lives.reinstateLingering(n, old)
+		e.reinstateLingering(n, old)
 	}
 	return n
 }
@@ -101,7 +100,7 @@ func (e *edit) inheritFromOldForm(n, old *node) {
 func (e *edit) removeOldForms() {
 	for _, n := range e.nodes.leavingNodes() {
 		if n.life.Lingers && !e.forms.mayOverlapWithInstances(n) {
-			e.lives.stopLingering(n)
+			e.stopLingering(n)
 		}
 		switch {
 		case e.nodes.outgoing[n.path] == nil:
@@ -112,7 +111,7 @@ func (e *edit) removeOldForms() {
 		case n.parent != nil:
 			lingers := e.needsTakeover(n)
 			n.detachFromTree()
-			e.lives.stopLife(n, phaseRemoved, startOptions{})
+			e.stopLife(n, phaseRemoved, startOptions{})
 			n.life.Lingers = lingers
 		}
 	}
@@ -128,7 +127,7 @@ func (e *edit) restartInNewForm(n *node) bool {
 	switch {
 	case n.isWorker():
 		as = newMessage("form.worker")
-		e.lives.startNextLife(n, startOptions{stay: true, reason: string(e.cause.Kind)})
+		e.startNextLife(n, startOptions{stay: true, reason: string(e.cause.Kind)})
 	case n.spec.Many():
 		as = newMessage("form.instances", numberText(len(n.children)))
 	}

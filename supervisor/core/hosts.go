@@ -4,8 +4,7 @@ import "slices"
 
 // hostIndex finds lives by their node of the cluster. setLife keeps it up to date.
 type hostIndex struct {
-	*basics
-	named *namedPools
+	*bookkeeping
 
 	// onNode indexes the workers by the node that has their life. It is not used if host is set.
 	onNode map[string]map[*node]bool

@@ -25,12 +25,12 @@ func (t *Tree) IsExtra(c Inspected) bool { return t.extras.isExtra(c.n) }
 // worker becomes ready. It returns false if the worker is ready, or if there is no such deadline.
 func (t *Tree) ReadyDeadline(c Inspected) (time.Duration, bool) {
 	n := c.n
-	if n.life.isServing() || t.trials.isHeldUpByMemory(n) {
+	if n.life.isServing() || t.isHeldUpByMemory(n) {
 		return 0, false
 	}
 	for _, group := range t.updates.groups {
 		if slices.Contains(group.updating, n) {
-			at, due := t.trials.nextUpdateCheck(n, group.policy)
+			at, due := t.nextUpdateCheck(n, group.policy)
 			return at, due && at > 0
 		}
 	}

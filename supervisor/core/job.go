@@ -17,12 +17,6 @@ import (
 //   - Each attempt of a run is a life. Once the order to start is given, the program may have run, so
 //     another attempt follows only if the restart type allows it (job_end.go).
 
-// jobs starts and ends the runs of jobs. The state of each job is in node.job.
-type jobs struct {
-	*basics
-	lives *lives
-}
-
 // jobState is the replicated state that a job has in addition to its life.
 type jobState struct {
 	Timer tree.Timer `json:"timer"`

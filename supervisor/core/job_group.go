@@ -5,69 +5,69 @@ import "github.com/selfware/selfware/tree"
 // This file handles jobs in the situations in which other workers start, restart or move.
 
 // startJob schedules a job, unless it is on schedule already.
-func (js *jobs) startJob(n *node, cause tree.Cause) {
+func (sv *supervision) startJob(n *node, cause tree.Cause) {
 	if !n.life.isOnSchedule() {
-		js.scheduleJob(n, cause)
+		sv.scheduleJob(n, cause)
 	}
 }
 
 // scheduleJob makes a job wait for its next due time, as soon as any process at its path has ended.
-func (js *jobs) scheduleJob(n *node, cause tree.Cause) {
-	n.startedIn = js.epoch
+func (sv *supervision) scheduleJob(n *node, cause tree.Cause) {
+	n.startedIn = sv.epoch
 	if !n.life.mayHaveProcess() {
-		n.life.Epoch = js.epoch
+		n.life.Epoch = sv.epoch
 	}
-	js.lives.stopLife(n, tree.PhaseScheduled, startOptions{})
-	js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.scheduled", plainText(n.spec.Job.Schedule)))
+	sv.stopLife(n, tree.PhaseScheduled, startOptions{})
+	sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.scheduled", plainText(n.spec.Job.Schedule)))
 }
 
 // restartJob stops the attempt in progress, on an operator's request or because the job's group
 // restarts. The run is retried if mayRetryRun allows it.
-func (js *jobs) restartJob(n *node, r startOptions, cause tree.Cause) {
+func (sv *supervision) restartJob(n *node, r startOptions, cause tree.Cause) {
 	switch l := &n.life; {
 	case !l.isOnSchedule() || n.job.Run == nil && !l.isAtRest(): // in the second case, an Edit has just made n a job
-		js.scheduleJob(n, cause)
+		sv.scheduleJob(n, cause)
 	case !l.isActive():
-		js.lives.joinStopsToBatch(n)
-	case n.mayRetryRun(&js.stepEnv):
-		n.recordAttempt(&js.stepEnv)
+		sv.joinStopsToBatch(n)
+	case n.mayRetryRun(&sv.stepEnv):
+		n.recordAttempt(&sv.stepEnv)
 		l.Restarts++
-		js.lives.startNextLife(n, r)
-		js.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("job.restarts", numberText(n.job.Run.Number), describeInterruption(cause)))
+		sv.startNextLife(n, r)
+		sv.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("job.restarts", numberText(n.job.Run.Number), describeInterruption(cause)))
 	default:
-		js.stopRun(n, tree.RunCancelled, cause)
+		sv.stopRun(n, tree.RunCancelled, cause)
 	}
 }
 
 // moveJob changes the node on which the runs of a pinned job start. A run that has a node does not move.
-func (js *jobs) moveJob(n *node, in tree.Move) error {
+func (sv *supervision) moveJob(n *node, in tree.Move) error {
 	l := n.life
 	if !n.spec.IsPinned() || n.hasVolumes() || in.To == "" || l.Node != "" || l.Stranded {
 		return refusalError("job.move", text(in.Path))
 	}
 	l.Last = in.To
-	js.lives.setLife(n, l)
+	sv.setLife(n, l)
 	if l.Phase == tree.PhasePending { // a new life asks for a node again
-		js.lives.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
+		sv.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
 	}
-	js.journal.recordDecision(n, tree.VerdictMove, operatorCause(in.By), newMessage("moves"))
+	sv.journal.recordDecision(n, tree.VerdictMove, operatorCause(in.By), newMessage("moves"))
 	return nil
 }
 
 // handleDisplacedJobs handles the jobs among the children that lost their node or must leave it, and
 // returns the other children. The process of a job may finish on a node that is being drained.
-func (js *jobs) handleDisplacedJobs(displaced []*node, cause tree.Cause) (others []*node) {
+func (sv *supervision) handleDisplacedJobs(displaced []*node, cause tree.Cause) (others []*node) {
 	for _, n := range displaced {
 		switch l := n.life; {
 		case n.job == nil:
 			others = append(others, n)
-		case !l.Released || !l.Spawned && l.NotBefore > js.at.Time && l.mayHaveProcess():
-			js.lives.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
-			js.journal.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("uprooted.moves"))
+		case !l.Released || !l.Spawned && l.NotBefore > sv.at.Time && l.mayHaveProcess():
+			sv.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore})
+			sv.journal.recordDecisionOn(n, l.Node, tree.VerdictMove, cause, newMessage("uprooted.moves"))
 		case l.mayHaveProcess():
-			js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.drained", numberText(n.job.Run.Number)))
+			sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.drained", numberText(n.job.Run.Number)))
 		default:
-			js.onRunLost(n, cause)
+			sv.onRunLost(n, cause)
 		}
 	}
 	return others
@@ -103,9 +103,9 @@ func (env *stepEnv) newJob() *jobState { return &jobState{Timer: tree.Timer{Vers
 // It cancels runs with arguments, because these were authorized for the previous program.
 func (e *edit) reviseUnstartedRuns() {
 	for _, n := range e.changedJobs {
-		e.jobs.cancelUnstartedRuns(n, newMessage("job.changed"), func(run tree.JobRun) bool { return len(run.Args) > 0 })
+		e.cancelUnstartedRuns(n, newMessage("job.changed"), func(run tree.JobRun) bool { return len(run.Args) > 0 })
 		if l := n.life; l.isRestarting() || l.Phase == tree.PhaseStarting && !l.Released {
-			e.lives.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore}) // its node may not fit any more
+			e.startNextLife(n, startOptions{reason: l.Start, notBefore: l.NotBefore}) // its node may not fit any more
 		}
 	}
 }

@@ -17,18 +17,18 @@ const maxSpans = 8
 
 // onJobTick does one of three things: it sets the timer, stops a run that has timed out, or starts a
 // queued run.
-func (js *jobs) onJobTick(in tree.JobTick) error {
-	switch n := js.nodes.byPath[in.Path]; {
+func (sv *supervision) onJobTick(in tree.JobTick) error {
+	switch n := sv.nodes.byPath[in.Path]; {
 	case n == nil || n.job == nil:
 		return tree.ErrStale
 	case in.Now != 0:
-		return js.setTimer(n, in)
-	case n.hasRunTimedOut(js.at.Time):
-		js.stopRun(n, tree.RunTimedOut, tree.Cause{Kind: tree.CauseSchedule, Detail: string(newMessage("job.timeout", durationText(n.spec.Job.Timeout)))})
+		return sv.setTimer(n, in)
+	case n.hasRunTimedOut(sv.at.Time):
+		sv.stopRun(n, tree.RunTimedOut, tree.Cause{Kind: tree.CauseSchedule, Detail: string(newMessage("job.timeout", durationText(n.spec.Job.Timeout)))})
 	case n.mayStartQueuedRun():
 		run := n.job.Queue[0]
 		n.job.Queue = n.job.Queue[1:]
-		js.startRun(n, run, causeOfRun(run))
+		sv.startRun(n, run, causeOfRun(run))
 	default:
 		return tree.ErrStale
 	}
@@ -45,18 +45,18 @@ func (n *node) mayStartQueuedRun() bool {
 }
 
 // setTimer stores the next due time, and handles the time that is due now, if there is one.
-func (js *jobs) setTimer(n *node, in tree.JobTick) error {
+func (sv *supervision) setTimer(n *node, in tree.JobTick) error {
 	was := n.job.Timer
-	if in.Version != was.Version || in.Due != 0 && (!(Job{n}).Active() || was.Generation != js.at.Generation) {
+	if in.Version != was.Version || in.Due != 0 && (!(Job{n}).Active() || was.Generation != sv.at.Generation) {
 		return tree.ErrStale
 	}
 	n.job.Timer = tree.Timer{
-		Version: js.epoch, SetAt: in.Now, Generation: js.at.Generation, Next: in.Next, Last: in.Due, Handled: was.Handled, Problem: in.Problem,
+		Version: sv.epoch, SetAt: in.Now, Generation: sv.at.Generation, Next: in.Next, Last: in.Due, Handled: was.Handled, Problem: in.Problem,
 	}
-	js.changes.markChanged(n)
+	sv.changes.markChanged(n)
 	if in.Due == 0 {
 		// After a restore, nobody knows whether the runs that waited in the snapshot have taken place.
-		js.cancelUnstartedRuns(n, newMessage("job.restored"), func(run tree.JobRun) bool { return run.Generation != js.at.Generation })
+		sv.cancelUnstartedRuns(n, newMessage("job.restored"), func(run tree.JobRun) bool { return run.Generation != sv.at.Generation })
 		return nil
 	}
 	handled := tree.Span{From: in.Due, To: in.Due}
@@ -64,7 +64,7 @@ func (js *jobs) setTimer(n *node, in tree.JobTick) error {
 		handled.From = cmp.Or(was.Last, in.Due)
 	}
 	n.job.Timer.Handled = addSpan(was.Handled, handled)
-	js.onJobDue(n, in)
+	sv.onJobDue(n, in)
 	return nil
 }
 
@@ -96,23 +96,23 @@ func addSpan(spans []tree.Span, add tree.Span) []tree.Span {
 }
 
 // onJobDue creates the run for a due time, unless the settings missed or overlap forbid it.
-func (js *jobs) onJobDue(n *node, in tree.JobTick) {
+func (sv *supervision) onJobDue(n *node, in tree.JobTick) {
 	run := tree.JobRun{Due: in.Due}
 	cause := causeOfRun(run)
 	switch full := n.describeOverlapRefusal(); {
 	case in.Late && n.spec.Job.Missed == tree.MissedSkip:
-		js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", newMessage("job.missed")))
+		sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", newMessage("job.missed")))
 	case full != "":
 		n.job.Skipped++
 		if n.life.mayHaveProcess() {
-			n.job.Attempt.SkippedDue, n.job.Attempt.SkippedAt = in.Due, js.at.Time
+			n.job.Attempt.SkippedDue, n.job.Attempt.SkippedAt = in.Due, sv.at.Time
 		}
-		js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", full))
+		sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.skips", full))
 	case in.Late:
 		cause.Detail = string(newMessage("job.late", text(cause.Detail)))
 		fallthrough
 	default:
-		js.addRun(n, run, cause)
+		sv.addRun(n, run, cause)
 	}
 }
 
@@ -122,23 +122,23 @@ const makeUpWithin = 2 * time.Minute
 
 // makeUpSkippedRun queues a run for a due time that was skipped because of an attempt that has turned out
 // to be lost with its node. That attempt was probably dead already, so the due time counts as missed.
-func (js *jobs) makeUpSkippedRun(n *node, lost attempt) {
+func (sv *supervision) makeUpSkippedRun(n *node, lost attempt) {
 	j := n.job
-	if lost.SkippedDue == 0 || js.at.Time-lost.SkippedAt > makeUpWithin || n.spec.Job.Missed != tree.MissedRunOnce {
+	if lost.SkippedDue == 0 || sv.at.Time-lost.SkippedAt > makeUpWithin || n.spec.Job.Missed != tree.MissedRunOnce {
 		return
 	}
 	if j.Run != nil || len(j.Queue) > 0 || !n.life.isOnSchedule() { // a retry or a queued run does the work
 		return
 	}
 	j.Runs++
-	run := tree.JobRun{Number: j.Runs, Status: tree.RunQueued, Due: lost.SkippedDue, Generation: js.at.Generation}
+	run := tree.JobRun{Number: j.Runs, Status: tree.RunQueued, Due: lost.SkippedDue, Generation: sv.at.Generation}
 	j.Queue = append(j.Queue, run)
-	js.journal.recordDecision(n, tree.VerdictWait, causeOfRun(run), newMessage("job.makes-up", numberText(run.Number)))
+	sv.journal.recordDecision(n, tree.VerdictWait, causeOfRun(run), newMessage("job.makes-up", numberText(run.Number)))
 }
 
 // onRunJob creates a run on request.
-func (js *jobs) onRunJob(in tree.RunJob) error {
-	n, err := js.nodes.findStartable(in.Path)
+func (sv *supervision) onRunJob(in tree.RunJob) error {
+	n, err := sv.nodes.findStartable(in.Path)
 	switch args := strings.Join(in.Args, " "); {
 	case err != nil:
 		return err
@@ -154,7 +154,7 @@ func (js *jobs) onRunJob(in tree.RunJob) error {
 		return refusalError("job.busy", text(n.path), n.describeOverlapRefusal())
 	}
 	run := tree.JobRun{Args: in.Args, By: in.By, Request: in.Request}
-	js.addRun(n, run, causeOfRun(run))
+	sv.addRun(n, run, causeOfRun(run))
 	return nil
 }
 
@@ -172,30 +172,30 @@ func (n *node) describeOverlapRefusal() text {
 }
 
 // addRun starts a new run, or queues it behind the other runs.
-func (js *jobs) addRun(n *node, run tree.JobRun, cause tree.Cause) {
+func (sv *supervision) addRun(n *node, run tree.JobRun, cause tree.Cause) {
 	j := n.job
 	j.Runs++
-	run.Number, run.Status, run.Generation = j.Runs, tree.RunQueued, js.at.Generation
+	run.Number, run.Status, run.Generation = j.Runs, tree.RunQueued, sv.at.Generation
 	if n.life.Phase == tree.PhaseScheduled && len(j.Queue) == 0 {
-		js.startRun(n, run, cause)
+		sv.startRun(n, run, cause)
 		return
 	}
-	js.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.queued", numberText(run.Number)))
+	sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("job.queued", numberText(run.Number)))
 	if n.spec.Job.Overlap == tree.OverlapReplace {
 		replaced := newMessage("job.replaced", numberText(run.Number))
-		n.cancelQueuedRuns(&js.stepEnv, replaced, func(tree.JobRun) bool { return true })
+		n.cancelQueuedRuns(&sv.stepEnv, replaced, func(tree.JobRun) bool { return true })
 		if j.Run != nil && j.Attempt.Result != tree.RunCancelled {
-			js.stopRun(n, tree.RunCancelled, tree.Cause{Kind: tree.CauseSchedule, Detail: string(replaced)})
+			sv.stopRun(n, tree.RunCancelled, tree.Cause{Kind: tree.CauseSchedule, Detail: string(replaced)})
 		}
 	}
 	j.Queue = append(j.Queue, run)
 }
 
 // startRun starts the first attempt of a run.
-func (js *jobs) startRun(n *node, run tree.JobRun, cause tree.Cause) {
+func (sv *supervision) startRun(n *node, run tree.JobRun, cause tree.Cause) {
 	n.job.Run, n.life.Restarts, n.life.Moves = &run, 0, 0
-	js.lives.startNextLife(n, startOptions{reason: string(cause.Kind)})
-	js.journal.recordDecision(n, tree.VerdictStart, cause, newMessage("job.starts", numberText(run.Number)))
+	sv.startNextLife(n, startOptions{reason: string(cause.Kind)})
+	sv.journal.recordDecision(n, tree.VerdictStart, cause, newMessage("job.starts", numberText(run.Number)))
 }
 
 func causeOfRun(run tree.JobRun) tree.Cause {

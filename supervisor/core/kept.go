@@ -17,25 +17,25 @@ import (
 // repeats them after the hello that brings it back.
 
 // keepLife sets the active life of n aside.
-func (ls *lives) keepLife(n *node) {
+func (sv *supervision) keepLife(n *node) {
 	kept := n.life
 	n.saveRestartTally(kept)
-	ls.plans.restartDeadlines(n)
+	sv.plans.restartDeadlines(n)
 	if n.waitsToMove() { // its volumes cannot leave a lost node
-		ls.plans.setPlannedMove(n, nil)
+		sv.plans.setPlannedMove(n, nil)
 	}
-	l := ls.nextLife(kept, startOptions{reason: "failover:" + kept.Node})
+	l := sv.nextLife(kept, startOptions{reason: "failover:" + kept.Node})
 	l.Kept, l.Epoch, l.Alone, l.Bound = &kept, kept.Epoch, kept.Alone, kept.Bound
-	ls.setWaitingPhase(n, l)
+	sv.setWaitingPhase(n, l)
 }
 
 // setWaitingPhase gives n the life l, which has a kept life, as paused or as pending.
-func (ls *lives) setWaitingPhase(n *node, l life) {
+func (sv *supervision) setWaitingPhase(n *node, l life) {
 	l.Phase = tree.PhasePending
 	if n.effectivePause() != nil {
 		l.Phase = tree.PhasePaused
 	}
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // keptLife returns l.Kept with the changes that operators have made since.
@@ -46,12 +46,12 @@ func (l *life) keptLife() life {
 }
 
 // continueKeptLife undoes keepLife. Nobody has seen the worker serve in between, so MinReady starts again.
-func (ls *lives) continueKeptLife(n *node) {
+func (sv *supervision) continueKeptLife(n *node) {
 	l := n.life.keptLife()
 	if l.isServing() {
-		l.Readiness = &readiness{Since: ls.at.Time}
+		l.Readiness = &readiness{Since: sv.at.Time}
 	}
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 	n.life.Since, n.life.Readiness = l.Since, l.Readiness // setLife has reset them for the new phase
 	if r := n.restarts; r != nil {
 		r.tallies = slices.DeleteFunc(r.tallies, func(y tally) bool { return y.Epoch == l.Epoch })
@@ -59,43 +59,43 @@ func (ls *lives) continueKeptLife(n *node) {
 }
 
 // onSettleKept continues some kept lives, and ends others as the loss of their node would have.
-func (nl *nodeLosses) onSettleKept(in tree.SettleKept) error {
-	continued, ended := nl.findKept(in.Continue), nl.findKept(in.End)
+func (is *inputs) onSettleKept(in tree.SettleKept) error {
+	continued, ended := is.findKept(in.Continue), is.findKept(in.End)
 	if len(continued)+len(ended) == 0 {
 		return tree.ErrStale
 	}
 	for _, n := range slices.Concat(continued, ended) {
 		if n.life.Stranded {
-			nl.lives.unstrandLife(n)
+			is.unstrandLife(n)
 		} else {
-			nl.lives.continueKeptLife(n)
+			is.continueKeptLife(n)
 		}
 	}
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
 	var lost []*node
 	for _, n := range ended {
 		if n.job != nil && n.job.Attempt.SkippedDue != 0 { // only now is it known that the run has ended
-			n.job.Attempt.SkippedAt = nl.at.Time
+			n.job.Attempt.SkippedAt = is.at.Time
 		}
 		if n.life.Phase == tree.PhaseStopping {
-			nl.lives.finishLostStop(n, true, cause, newMessage("ended-with-node"))
-		} else if nl.endLostLife(n, cause) {
+			is.finishLostStop(n, true, cause, newMessage("ended-with-node"))
+		} else if is.endLostLife(n, cause) {
 			lost = append(lost, n)
 		}
 	}
-	nl.supervision.restartDisplaced(lost, startOptions{wasKept: true, reason: "failover:" + in.Node}, cause)
+	is.restartDisplaced(lost, startOptions{wasKept: true, reason: "failover:" + in.Node}, cause)
 	for _, n := range continued {
 		if n.life.Phase == tree.PhaseRunning { // otherwise it is still starting, or its group restarts
-			nl.journal.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("kept.continues"))
+			is.journal.recordDecision(n, tree.VerdictUp, tree.Cause{Kind: tree.CauseConfirmed}, newMessage("kept.continues"))
 		}
 	}
 	return nil
 }
 
 // findKept returns the workers at the paths that have a kept life, in start order.
-func (nl *nodeLosses) findKept(paths []string) (found []*node) {
+func (is *inputs) findKept(paths []string) (found []*node) {
 	for _, path := range paths {
-		if n := nl.nodes.nodeWithLife(path); n != nil && n.life.isKept() {
+		if n := is.nodes.nodeWithLife(path); n != nil && n.life.isKept() {
 			found = append(found, n)
 		}
 	}

@@ -128,7 +128,7 @@ func (up *updates) baseRevision() int {
 // chooseKeptCode returns the records that a revert to base leaves. failed is the worker that has failed the update, or nil. If
 // obstacle is not empty, it says why the update must halt instead.
 func (ur *updater) chooseKeptCode(base *tree.Spec, failed *node, byOperator bool) (records codeRecords, obstacle text) {
-	up, owners := ur.updates, ownersOf(base)
+	up, owners := &ur.updates, ownersOf(base)
 	up.reviewCodeRecords(failed)
 	if byOperator {
 		return up.codeRecords.upTo(up.baseRevision()).neededBy(owners), ""
@@ -193,7 +193,7 @@ func (ur *updater) revertAlone(n *node, failure tree.Cause) {
 	if c.Many() {
 		c = &c.Children[0]
 	}
-	e := ur.editor.newEdit(tree.Cause{Kind: tree.CauseRevert, Detail: string(newMessage("spoilt", text(n.path), text(failure.Detail)))})
+	e := ur.newEdit(tree.Cause{Kind: tree.CauseRevert, Detail: string(newMessage("spoilt", text(n.path), text(failure.Detail)))})
 	e.failed, e.isRollback = n, true
 	n.watch = &watch{Since: ur.at.Time, New: n.watch.New}
 	e.rebuildChild(n.parent, n.path, n.home, ur.pools.withKeptCode(c, n.instanceName()))

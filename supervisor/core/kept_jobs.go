@@ -8,12 +8,12 @@ import "github.com/selfware/selfware/tree"
 // overlap and timeout apply, and an edit leaves it alone. But no stop waits for the node.
 
 // mayStrandJob reports whether n is a job whose lost node may go on with its run.
-func (js *jobs) mayStrandJob(n *node) bool {
-	if js.oldRulesLackKeptJobs() {
+func (sv *supervision) mayStrandJob(n *node) bool {
+	if sv.oldRulesLackKeptJobs() {
 		return false
 	}
 	l := &n.life
-	isInBackoff := !l.Spawned && l.NotBefore > js.at.Time
+	isInBackoff := !l.Spawned && l.NotBefore > sv.at.Time
 	return n.job != nil && l.isActive() && !l.Exclusive && !isInBackoff
 }
 
@@ -31,15 +31,15 @@ func (n *node) makesWayForNewRun() bool {
 
 // endStoppedJobs ends the stranded lives that this step has ordered to stop, except for migrations. An edit may have made such
 // a job a plain worker, or removed it.
-func (nl *nodeLosses) endStoppedJobs() {
-	stopped := nl.lives.stoppedWhileStranded
-	nl.lives.stoppedWhileStranded = nil
-	if nl.oldRulesLackKeptJobs() {
+func (is *inputs) endStoppedJobs() {
+	stopped := is.stoppedWhileStranded
+	is.stoppedWhileStranded = nil
+	if is.oldRulesLackKeptJobs() {
 		return
 	}
 	for _, n := range stopped {
-		if n.life.Stranded && n.life.Phase == tree.PhaseStopping && nl.compose.indexOfMigration(n) < 0 {
-			nl.giveUpStrandedStop(n)
+		if n.life.Stranded && n.life.Phase == tree.PhaseStopping && is.compose.indexOfMigration(n) < 0 {
+			is.giveUpStrandedStop(n)
 		}
 	}
 }

@@ -51,7 +51,7 @@ func TestStopOfAKeptJobDoesNotWaitForItsNode(t *testing.T) {
 	p := newJobOnItsNode(t, keptJobsLevel, "")
 	p.play("lose n1 tied=(t/j)", "stop t/j")
 	job := p.inspect("t/j")
-	p.expect("stopped false 0", job.Phase(), job.IsKept(), len(p.tree.lives.stoppedWhileStranded))
+	p.expect("stopped false 0", job.Phase(), job.IsKept(), len(p.tree.stoppedWhileStranded))
 }
 
 func TestEditEndsAKeptJobButNotAKeptMigration(t *testing.T) {

@@ -36,38 +36,38 @@ func (l *life) isEndedByOperator() bool {
 	return l.isStoppedByOperator() || l.isRestarting() && l.Start == string(tree.CauseOperator)
 }
 
-func (ls *lives) strandLife(n *node) {
+func (sv *supervision) strandLife(n *node) {
 	if n.waitsToMove() {
-		ls.plans.setPlannedMove(n, nil)
+		sv.plans.setPlannedMove(n, nil)
 	}
 	l := n.life
 	l.Stranded, l.Last, l.Node = true, l.Node, ""
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // unstrandLife undoes strandLife.
-func (ls *lives) unstrandLife(n *node) {
+func (sv *supervision) unstrandLife(n *node) {
 	l := n.life
 	l.Stranded, l.Node = false, l.Last
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // endStrandedForOperator ends the stranded lives that an operator has asked to stop, without waiting for their nodes. Any
 // other stop, such as the restart of a group, waits.
-func (nl *nodeLosses) endStrandedForOperator(in tree.Input) {
-	for _, c := range nl.compose.runningMigrations() {
+func (is *inputs) endStrandedForOperator(in tree.Input) {
+	for _, c := range is.compose.runningMigrations() {
 		n, l := c.n, &c.n.life
 		isStopping := l.Stranded && l.Phase == tree.PhaseStopping
 		if isStopping && (l.isEndedByOperator() || n.isEndedBy(in)) {
-			nl.giveUpStrandedStop(n)
+			is.giveUpStrandedStop(n)
 		}
 	}
 }
 
 // giveUpStrandedStop ends a stranded life that is stopping, although its process may still run.
-func (nl *nodeLosses) giveUpStrandedStop(n *node) {
-	nl.lives.unstrandLife(n)
-	nl.lives.finishLostStop(n, true, tree.Cause{Kind: tree.CauseNodeLost, Path: n.life.Node}, newMessage("kept.given-up"))
+func (is *inputs) giveUpStrandedStop(n *node) {
+	is.unstrandLife(n)
+	is.finishLostStop(n, true, tree.Cause{Kind: tree.CauseNodeLost, Path: n.life.Node}, newMessage("kept.given-up"))
 }
 
 // isEndedBy reports whether an input is a command of an operator to end the run of n.

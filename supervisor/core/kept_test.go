@@ -59,7 +59,7 @@ func TestPausedKeptWorkerKeepsItsPlannedRestart(t *testing.T) {
 
 func TestRollingRestartPlansNothingForAStoppedWorker(t *testing.T) {
 	p := newPlayerAt(t, 5, "shop update=1:10s\n  db replicas=2", "boot", "stop shop/db/2", "settle")
-	workers := p.tree.operator.workersToRestartInTurns(p.tree.nodes.byPath["shop/db"], tree.Restart{Rolling: true})
+	workers := p.tree.workersToRestartInTurns(p.tree.nodes.byPath["shop/db"], tree.Restart{Rolling: true})
 	p.expect("1 shop/db/1", len(workers), workers[0].path)
 }
 

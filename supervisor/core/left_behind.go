@@ -16,30 +16,32 @@ import (
 //     lie outside, as when a database is down, and only the previous revision is known to recover by itself.
 
 // isIgnoredByRollback reports whether a rollback is under way for which it does not matter whether the worker n serves.
-func (tr *trials) isIgnoredByRollback(n *node) bool { return tr.wasFailing(n) && tr.updates.goesBack() }
+func (dp *deploys) isIgnoredByRollback(n *node) bool {
+	return dp.wasFailing(n) && dp.updates.goesBack()
+}
 
 // hasFailedAsExpected reports whether a rollback has tried in vain to start the extra instance n of a child that was failing. The
 // other instances then go back without it.
 func (p *schedule) hasFailedAsExpected(n *node) bool {
 	_, policy := p.nodes.plannedPolicy(n, tree.CauseUpdate)
-	return p.trials.isIgnoredByRollback(n) && (n.life.Restarts > 0 || !n.life.WaitsForMemory && p.hasReached(n.life.Since+policy.Deadline))
+	return p.isIgnoredByRollback(n) && (n.life.Restarts > 0 || !n.life.WaitsForMemory && p.hasReached(n.life.Since+policy.Deadline))
 }
 
 // holdsUpNobody reports whether n was failing before the rollout, and the other workers can have their turns without it.
-func (tr *trials) holdsUpNobody(n *node) bool {
-	if !tr.wasFailing(n) || tr.updates.goesBack() {
-		return tr.wasFailing(n)
+func (dp *deploys) holdsUpNobody(n *node) bool {
+	if !dp.wasFailing(n) || dp.updates.goesBack() {
+		return dp.wasFailing(n)
 	}
-	hasReached := func(at time.Duration) bool { return at <= tr.at.Time }
-	holdsUpInstances := n.isInterchangeable() && tr.hasWorkingInstanceWaiting(n.parent, hasReached)
-	return !holdsUpInstances && !tr.startOrder.mustFinish(n) && !tr.updates.isNamedByUpdate(n)
+	hasReached := func(at time.Duration) bool { return at <= dp.at.Time }
+	holdsUpInstances := n.isInterchangeable() && dp.hasWorkingInstanceWaiting(n.parent, hasReached)
+	return !holdsUpInstances && !dp.startOrder.mustFinish(n) && !dp.updates.isNamedByUpdate(n)
 }
 
 // hasWorkingInstanceWaiting reports whether an instance of child works, and waits for its update. It gets no turn while another
 // instance is down (admission.go).
-func (tr *trials) hasWorkingInstanceWaiting(child *node, hasReached func(time.Duration) bool) bool {
+func (dp *deploys) hasWorkingInstanceWaiting(child *node, hasReached func(time.Duration) bool) bool {
 	return slices.ContainsFunc(child.children, func(y *node) bool {
-		return y.nextSpec != nil && y.life.isServing() && (!tr.wasFailing(y) || hasReached(tr.nodes.steadyAt(y)))
+		return y.nextSpec != nil && y.life.isServing() && (!dp.wasFailing(y) || hasReached(dp.nodes.steadyAt(y)))
 	})
 }
 
@@ -54,58 +56,58 @@ func (up *updates) isNamedByUpdate(n *node) bool {
 
 // isExcusedFromRollback reports whether the rollback of the worker n is done as soon as its newer program has exited. Even a
 // failing worker gets one trial if its extra instance serves, or if the start order of an operator's rollback needs it.
-func (tr *trials) isExcusedFromRollback(n *node) bool {
-	if tr.oldRulesLackFailing() {
-		return tr.updates.isExcusedByOldRules(n)
+func (dp *deploys) isExcusedFromRollback(n *node) bool {
+	if dp.oldRulesLackFailing() {
+		return dp.updates.isExcusedByOldRules(n)
 	}
-	if !tr.isIgnoredByRollback(n) || n.life.Phase == tree.PhaseStopping || tr.updates.triesKeptCode(n) {
+	if !dp.isIgnoredByRollback(n) || n.life.Phase == tree.PhaseStopping || dp.updates.triesKeptCode(n) {
 		return false
 	}
-	_, extras := tr.extras.splitInstances(n.parent)
+	_, extras := dp.extras.splitInstances(n.parent)
 	hasServingExtra := slices.ContainsFunc(extras, func(y *node) bool { return y.life.isServing() })
-	return !hasServingExtra && (tr.updates.rollout.Phase == tree.RolloutReverting || !tr.updates.isNamedByUpdate(n))
+	return !hasServingExtra && (dp.updates.rollout.Phase == tree.RolloutReverting || !dp.updates.isNamedByUpdate(n))
 }
 
 // canFailTrial reports whether a failure of n, which is being updated, ends its trial. A revert waits until a worker that worked
 // before works again, because the next worker might fail for the same reason. It does not wait for a named instance.
-func (tr *trials) canFailTrial(n *node) bool {
-	phase := tr.updates.rollout.Phase
+func (dp *deploys) canFailTrial(n *node) bool {
+	phase := dp.updates.rollout.Phase
 	isExpendable := func() bool {
-		return n.isNamed() || tr.wasFailing(n) || tr.updates.rollout.listsAsDown(n) || tr.updates.triesKeptCode(n)
+		return n.isNamed() || dp.wasFailing(n) || dp.updates.rollout.listsAsDown(n) || dp.updates.triesKeptCode(n)
 	}
 	return phase == tree.RolloutUpdating || phase == tree.RolloutReverting && isExpendable() || n.watch.OutlastsHalt
 }
 
 // isFailureExcused reports whether the rollout goes on although n has failed its trial.
-func (tr *trials) isFailureExcused(n *node) bool {
-	if tr.oldRulesLackFailing() {
+func (dp *deploys) isFailureExcused(n *node) bool {
+	if dp.oldRulesLackFailing() {
 		return false
 	}
 	mayStillPass := func(y *node) bool { return y != n && !y.isUpdateBlocked() && !y.life.isStoppedByOperator() }
 	switch {
-	case tr.updates.rollout.Phase == tree.RolloutReverting: // see canFailTrial
+	case dp.updates.rollout.Phase == tree.RolloutReverting: // see canFailTrial
 		return true
-	case tr.updates.goesBack():
-		return tr.wasFailing(n) || tr.newAdditionTest()(n)
-	case !tr.holdsUpNobody(n):
+	case dp.updates.goesBack():
+		return dp.wasFailing(n) || dp.newAdditionTest()(n)
+	case !dp.holdsUpNobody(n):
 		return false
 	}
-	return tr.updates.rollout.onlySecretsChanged() || tr.updates.anyInUpdate(mayStillPass) || tr.worksWithNewRevision()
+	return dp.updates.rollout.onlySecretsChanged() || dp.updates.anyInUpdate(mayStillPass) || dp.worksWithNewRevision()
 }
 
 // worksWithNewRevision reports whether a worker that the rollout has changed or added has passed its trial, and still works.
-func (tr *trials) worksWithNewRevision() bool {
-	base := tr.pools.currentShape().Outline(*tr.updates.rollout.Base)
-	return slices.ContainsFunc(tr.nodes.root.workersInSubtree(), func(n *node) bool {
-		_, policy := tr.nodes.plannedPolicy(n, tree.CauseUpdate)
-		works := n.life.hasFinished() || tr.startOrder.hasRunMinReady(n, policy)
-		return works && n.job == nil && !n.isInUpdate() && !tr.hasSameWorker(base, n.pathInSpec(), n.spec)
+func (dp *deploys) worksWithNewRevision() bool {
+	base := dp.pools.currentShape().Outline(*dp.updates.rollout.Base)
+	return slices.ContainsFunc(dp.nodes.root.workersInSubtree(), func(n *node) bool {
+		_, policy := dp.nodes.plannedPolicy(n, tree.CauseUpdate)
+		works := n.life.hasFinished() || dp.startOrder.hasRunMinReady(n, policy)
+		return works && n.job == nil && !n.isInUpdate() && !dp.hasSameWorker(base, n.pathInSpec(), n.spec)
 	})
 }
 
 // leaveBehind ends the trial of n, which has not passed it. The decision in its history tells the next rollout that n is failing.
 func (ur *updater) leaveBehind(n *node, why text) {
-	if r := ur.updates.rollout; r.Phase == tree.RolloutReverting && !ur.trials.wasFailing(n) {
+	if r := ur.updates.rollout; r.Phase == tree.RolloutReverting && !ur.wasFailing(n) {
 		r.Failing = slices.Sorted(slices.Values(append([]string{n.path}, r.Failing...)))
 	}
 	w := ur.updates.rolloutGroupOf(n)
@@ -120,7 +122,7 @@ func (ur *updater) leaveExcusedBehind(w *rolloutGroup) {
 		return
 	}
 	for _, n := range slices.Clone(w.updating) {
-		if ur.updates.rollout.isProgressing() && !n.isUpdateBlocked() && ur.trials.isExcusedFromRollback(n) {
+		if ur.updates.rollout.isProgressing() && !n.isUpdateBlocked() && ur.isExcusedFromRollback(n) {
 			ur.leaveBehind(n, newMessage("left.failing"))
 		}
 	}

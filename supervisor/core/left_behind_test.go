@@ -31,7 +31,7 @@ func TestWhoWaitsForAFailingWorkerInADeploy(t *testing.T) {
 			p := newShop(t, failingLevel, c.children)
 			p.playHistory(c.steps)
 			n := p.tree.nodes.byPath[c.worker]
-			p.expect("true true", p.tree.trials.wasFailing(n), p.tree.trials.holdsUpNobody(n) != c.isAwaited)
+			p.expect("true true", p.tree.wasFailing(n), p.tree.holdsUpNobody(n) != c.isAwaited)
 		})
 	}
 }
@@ -52,7 +52,7 @@ func TestRollbackGivesUpOnAnExtraInstanceAtItsFirstCrashOrItsDeadline(t *testing
 	} {
 		extra := *p.tree.nodes.byPath[c.path]
 		extra.life = life{Phase: tree.PhaseStarting, Since: p.now, Restarts: c.restarts}
-		due := schedule{turns: &p.tree.turns, now: p.now + c.waited}
+		due := schedule{updater: &p.tree.updater, now: p.now + c.waited}
 		if got := due.hasFailedAsExpected(&extra); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
@@ -73,16 +73,16 @@ func TestRollbackTriesAFailingInstanceIfItsExtraInstanceServes(t *testing.T) {
 	p := newShop(t, failingLevel, side)
 	p.playHistory("apply " + side + " run=2, settle, " + stepsToFail("side/1") + ", revert-to 1, stopped t/side/1")
 	failing := p.tree.nodes.byPath["t/side/1"]
-	p.expect("true", p.tree.trials.isExcusedFromRollback(failing))
+	p.expect("true", p.tree.isExcusedFromRollback(failing))
 	p.play("place t/side/3 n1", "up t/side/3")
-	p.expect("false", p.tree.trials.isExcusedFromRollback(failing))
+	p.expect("false", p.tree.isExcusedFromRollback(failing))
 }
 
 func TestOperatorsRollbackExcusesFailingWorkersAndHarmlessAdditions(t *testing.T) {
 	p := newShop(t, failingLevel, "web; side; added on_exhausted=10s")
 	p.playHistory("apply web run=2; side run=2, settle, " + stepsToFail("side") + ", revert-to 1")
 	for path, want := range map[string]string{"t/web": "false", "t/side": "true", "t/added": "true"} {
-		p.expect(path+" "+want, path, p.tree.trials.isFailureExcused(p.tree.nodes.byPath[path]))
+		p.expect(path+" "+want, path, p.tree.isFailureExcused(p.tree.nodes.byPath[path]))
 	}
 }
 
@@ -100,7 +100,7 @@ func TestRevertSkipsABrokenServiceButRecordsThatOnlySinceLevel8(t *testing.T) {
 		p.playHistory(stepsToFail("side") + ", apply web run=2; side run=2, settle now, crash t/web, settle now, wait 2s")
 		r, _ := p.tree.Rollout()
 		isRecorded := slices.ContainsFunc(p.tree.History("t/side"), func(d tree.Decision) bool { return d.Verdict == tree.VerdictUpdate })
-		p.expect(want, r.Trying, isRecorded, p.tree.trials.isFailureExcused(p.tree.nodes.byPath["t/side"]))
+		p.expect(want, r.Trying, isRecorded, p.tree.isFailureExcused(p.tree.nodes.byPath["t/side"]))
 	}
 }
 

@@ -25,14 +25,14 @@ func NewLocal(spec tree.Spec, size int, children iter.Seq2[string, *tree.ChildSp
 	t := newEmptyTree(spec)
 	t.SetLevel(release.Level)
 	size++ // the root
-	t.host, t.editor.preallocated, t.nodes.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
+	t.host, t.preallocated, t.nodes.byPath = LocalNode, make([]node, size), make(map[string]*node, size)
 	t.journal.compactHistories, t.queue.due, t.changes.changed = make([]compactHistory, size), make([]*node, 0, size), make([]*node, 0, size)
-	root := t.editor.buildSubtree(spec.Name, nil, nil, nil)
+	root := t.buildSubtree(spec.Name, nil, nil, nil)
 	root.children = make([]*node, 0, size-1)
 	for id, c := range children {
-		t.editor.buildChild(root, root.path+"/"+id, c)
+		t.buildChild(root, root.path+"/"+id, c)
 	}
-	t.editor.setRoot(root)
+	t.setRoot(root)
 	return Local{t}
 }
 
@@ -69,7 +69,7 @@ func (l Local) TakeChanged() iter.Seq[*Child] {
 }
 
 // IsSettled reports whether no worker is starting or stopping, apart from those that are being removed.
-func (l Local) IsSettled() bool { return l.nodes.root.unsettled <= l.lives.retiredUnsettled }
+func (l Local) IsSettled() bool { return l.nodes.root.unsettled <= l.retiredUnsettled }
 
 // IsBatchStopping reports whether a life that the step with epoch e has ordered to stop is still stopping.
 func (l Local) IsBatchStopping(e tree.Epoch) bool {

@@ -16,11 +16,7 @@ import (
 
 // library handles the inputs of this file.
 type library struct {
-	*basics
-	retries     *retries
-	lives       *lives
-	supervision *supervision
-	editor      *editor
+	*updater
 
 	// plainSpecs has a spec for each restart type. The added workers that have no other setting share it.
 	plainSpecs []*tree.ChildSpec
@@ -59,14 +55,14 @@ func (lb *library) onAdd(in *LocalAdd) error {
 	if lb.nodes.size-1+size > tree.MaxChildren {
 		return specError("spec.children", text(path), numberText(tree.MaxChildren))
 	}
-	top := lb.editor.buildSubtree(path, s, c, c.Children)
+	top := lb.buildSubtree(path, s, c, c.Children)
 	top.pos, s.children = len(s.children), append(s.children, top)
-	lb.lives.addToCounters(s, 0, 0, top.notUp)
+	lb.addToCounters(s, 0, 0, top.notUp)
 	top.walk(func(n *node) {
 		n.isAdded, n.ord, n.startedIn = true, lb.takeSlot(), lb.epoch
 		n.renumberChildren()
 		if n.isWorker() {
-			lb.supervision.startWorker(n, operatorCause(in.By))
+			lb.startWorker(n, operatorCause(in.By))
 		}
 	})
 	return nil
@@ -127,10 +123,10 @@ func (lb *library) onRetire(in LocalRetire) error {
 	if err != nil {
 		return err
 	}
-	lb.supervision.stopNodes(n, operatorCause(in.By))
+	lb.stopNodes(n, operatorCause(in.By))
 	n.walk(func(x *node) {
 		if x.isWorker() && !x.retired {
-			lb.lives.retiredUnsettled += x.unsettled
+			lb.retiredUnsettled += x.unsettled
 		}
 		x.retired = true
 	})
@@ -142,7 +138,7 @@ func (lb *library) onDrop(in *LocalDrop) error {
 	if err != nil {
 		return err
 	}
-	lb.lives.addToCounters(n.parent, 0, 0, -n.notUp)
+	lb.addToCounters(n.parent, 0, 0, -n.notUp)
 	n.parent.removeChildAt(n.pos)
 	lb.dropSubtree(n, operatorCause(in.By))
 	return nil

@@ -34,17 +34,17 @@ func (t *Tree) stepByRebuilding(in tree.Input, at tree.Stamp) ([]tree.Decision, 
 		if err := spec.Validate(); err != nil {
 			return nil, err
 		}
-		t.editor.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil).startAddedAndChanged(false)
+		t.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil).startAddedAndChanged(false)
 	case *LocalDrop:
 		n := t.nodes.byPath[in.Path]
 		spec := withChildren(t.nodes.spec, n.parent.path, func(old []tree.ChildSpec) []tree.ChildSpec {
 			return slices.Concat(old[:n.pos], old[n.pos+1:])
 		})
-		t.editor.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil)
+		t.rebuildNodes(spec, tree.Shape{}, operatorCause(in.By), nil)
 	default:
 		return t.Step(in, at)
 	}
-	t.orders.releaseOrders()
+	t.releaseOrders()
 	return t.journal.out, nil
 }
 
@@ -90,8 +90,8 @@ func (t *Tree) compareWithRebuilt(rebuilt *Tree) error {
 		return fmt.Errorf("the nodes are\n%+v, not\n%+v", got, want)
 	case t.nodes.size != rebuilt.nodes.size || len(t.retries.retrying) != len(rebuilt.retries.retrying):
 		return fmt.Errorf("%d of %d nodes are retrying, not %d of %d", len(t.retries.retrying), t.nodes.size, len(rebuilt.retries.retrying), rebuilt.nodes.size)
-	case t.lives.retiredUnsettled != retiredUnsettled:
-		return fmt.Errorf("%d retired workers are unsettled, not %d", t.lives.retiredUnsettled, retiredUnsettled)
+	case t.retiredUnsettled != retiredUnsettled:
+		return fmt.Errorf("%d retired workers are unsettled, not %d", t.retiredUnsettled, retiredUnsettled)
 	case !reflect.ValueOf(*gap).IsZero():
 		return fmt.Errorf("the gap was changed: %+v", *gap)
 	}

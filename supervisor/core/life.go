@@ -19,63 +19,45 @@ import (
 // The children of a one_for_one supervisor are independent: they wait neither to start nor to stop. But
 // when the supervisor itself restarts, all its children stop before any of them starts.
 
-// lives starts, stops and replaces the life of one worker. It knows nothing of groups.
-type lives struct {
-	*basics
-	hosts        *hostIndex
-	queue        *orderQueue
-	reservations *reservations
-	retries      *retries
-	plans        *plans
-	forms        *forms
-	updates      *updates
-	pools        *pools
-
-	// retiredUnsettled is how much the retired workers add to node.unsettled of the root.
-	retiredUnsettled int
-	// stoppedWhileStranded has the workers that endStoppedJobs must look at. It is empty between steps.
-	stoppedWhileStranded []*node
-}
-
 // setLife replaces n's life, and updates the counters and indexes that depend on it.
-func (ls *lives) setLife(n *node, l life) {
+func (sv *supervision) setLife(n *node, l life) {
 	old := n.life
 	if n.watch == nil { // a worker without a trial can still show that its code works
-		ls.updates.recordIfWorking(n)
+		sv.updates.recordIfWorking(n)
 	}
-	if ls.host != "" && l.Phase == tree.PhasePending && l.Node == "" {
-		l.Phase, l.Node = tree.PhaseStarting, ls.host
+	if sv.host != "" && l.Phase == tree.PhasePending && l.Node == "" {
+		l.Phase, l.Node = tree.PhaseStarting, sv.host
 	}
-	l.Away = l.Phase == tree.PhasePending && ls.pools.isHomeNodeAway(n)
-	if ls.entersPhase(&old, &l) {
-		l.Since, l.Readiness = ls.at.Time, nil
+	l.Away = l.Phase == tree.PhasePending && sv.pools.isHomeNodeAway(n)
+	if sv.entersPhase(&old, &l) {
+		l.Since, l.Readiness = sv.at.Time, nil
 	}
 	if l.Phase != tree.PhaseStopping {
 		l.Stop = nil
 	}
-	l.WasUnready = !l.isServing() && ls.nodes.staysUnready(n)
+	l.WasUnready = !l.isServing() && sv.nodes.staysUnready(n)
 	l.WaitsForMemory = l.WaitsForMemory && l.Phase == tree.PhaseStarting && !l.Spawned
 	n.life = l
 	if old.WaitsForMemory && !l.WaitsForMemory {
-		ls.restartAfterMemoryWait(n)
+		sv.restartAfterMemoryWait(n)
 	}
 	if !l.isActive() { // a paused child keeps its previous spec only while its life is active
-		ls.updates.applyPostponedSpec(n)
+		sv.updates.applyPostponedSpec(n)
 	}
-	ls.addToCounters(n, boolToInt(n.blocksLaterSiblings(&l))-boolToInt(n.blocksLaterSiblings(&old)),
+	sv.addToCounters(n, boolToInt(n.blocksLaterSiblings(&l))-boolToInt(n.blocksLaterSiblings(&old)),
 		boolToInt(l.Phase == tree.PhaseStopping)-boolToInt(old.Phase == tree.PhaseStopping), boolToInt(n.isDownForDependents(&l))-boolToInt(n.isDownForDependents(&old)))
-	ls.queue.addToBatchCount(n, &old, -1)
-	ls.queue.addToBatchCount(n, &l, +1)
-	ls.hosts.addToLeaseCount(&old, -1)
-	ls.hosts.addToLeaseCount(&l, +1)
-	if old.Node != l.Node && ls.host == "" {
-		ls.hosts.updateHostIndex(n, old.Node, l.Node)
+	sv.queue.addToBatchCount(n, &old, -1)
+	sv.queue.addToBatchCount(n, &l, +1)
+	sv.hosts.addToLeaseCount(&old, -1)
+	sv.hosts.addToLeaseCount(&l, +1)
+	if old.Node != l.Node && sv.host == "" {
+		sv.hosts.updateHostIndex(n, old.Node, l.Node)
 	}
 	if n.job != nil {
-		n.syncJobWithLife(&ls.stepEnv)
+		n.syncJobWithLife(&sv.stepEnv)
 	}
-	ls.queue.queueForOrder(n)
-	ls.changes.markChanged(n)
+	sv.queue.queueForOrder(n)
+	sv.changes.markChanged(n)
 }
 
 // entersPhase reports whether next has another phase than old, or is another life in the same phase.
@@ -93,19 +75,19 @@ func boolToInt(b bool) int {
 	return 0
 }
 
-func (ls *lives) addToCounters(n *node, unsettled, ending, notUp int) {
+func (sv *supervision) addToCounters(n *node, unsettled, ending, notUp int) {
 	if unsettled == 0 && ending == 0 && notUp == 0 {
 		return
 	}
 	if n.retired {
-		ls.retiredUnsettled += unsettled
+		sv.retiredUnsettled += unsettled
 	}
 	for x := n; x != nil; x = x.parent {
 		x.unsettled += unsettled
 		x.ending += ending
 		x.notUp += notUp
-		ls.queue.onCountersChanged(x, unsettled, ending)
-		ls.changes.markChanged(x) // the status of a supervisor follows from these counters
+		sv.queue.onCountersChanged(x, unsettled, ending)
+		sv.changes.markChanged(x) // the status of a supervisor follows from these counters
 	}
 }
 
@@ -146,13 +128,13 @@ func (env *stepEnv) nextLife(l life, r startOptions) life {
 
 // startNextLife gives n a new life in the current batch. It does so at once if the old life cannot have
 // a process, and otherwise after that process has stopped.
-func (ls *lives) startNextLife(n *node, r startOptions) {
-	ls.plans.restartDeadlines(n)
+func (sv *supervision) startNextLife(n *node, r startOptions) {
+	sv.plans.restartDeadlines(n)
 	if endsRetries(r.reason) {
-		ls.retries.setRetry(n, nil)
+		sv.retries.setRetry(n, nil)
 	}
-	ls.setSkipped(n, false)
-	if n.job != nil && ls.isOnForbiddenNode(n, n.spec) { // its program may have changed during the run
+	sv.setSkipped(n, false)
+	if n.job != nil && sv.isOnForbiddenNode(n, n.spec) { // its program may have changed during the run
 		r.stay = false
 	}
 	l := n.life
@@ -162,12 +144,12 @@ func (ls *lives) startNextLife(n *node, r startOptions) {
 		r.stay, r.only, r.avoid = false, l.Only, l.Avoid
 	}
 	if l.mayHaveProcess() {
-		ls.stopLife(n, tree.PhasePending, r)
+		sv.stopLife(n, tree.PhasePending, r)
 		return
 	}
-	next := ls.nextLife(l, r)
+	next := sv.nextLife(l, r)
 	next.Exclusive = n.needsLease()
-	ls.setLife(n, next)
+	sv.setLife(n, next)
 }
 
 // restartDeadlines gives n the whole Deadline again for its update or its planned restart.
@@ -183,44 +165,44 @@ func (pl *plans) restartDeadlines(n *node) {
 
 // stopLife orders n's life to stop, and sets the phase that follows. A life that is already stopping
 // joins the current batch.
-func (ls *lives) stopLife(n *node, then tree.Phase, r startOptions) {
+func (sv *supervision) stopLife(n *node, then tree.Phase, r startOptions) {
 	l := n.life
 	if !l.mayHaveProcess() {
-		ls.setIdlePhase(n, then)
+		sv.setIdlePhase(n, then)
 		return
 	}
 	if l.Stranded {
-		ls.stoppedWhileStranded = append(ls.stoppedWhileStranded, n)
+		sv.stoppedWhileStranded = append(sv.stoppedWhileStranded, n)
 	}
-	next := ls.nextLife(l, r)
+	next := sv.nextLife(l, r)
 	if then != tree.PhasePaused {
 		l.Bound = nil
 	}
-	l.Phase, l.Next, l.Then, l.Stay = tree.PhaseStopping, ls.epoch, then, r.stay
+	l.Phase, l.Next, l.Then, l.Stay = tree.PhaseStopping, sv.epoch, then, r.stay
 	l.Avoid, l.Only, l.NotBefore, l.Delayed, l.Start = next.Avoid, next.Only, next.NotBefore, next.Delayed, next.Start
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // setPhaseAfterStop changes what follows a stop that is under way. Unlike stopLife, it leaves the life
 // in its batch: whatever an operator asks for, the group that is stopping with n still waits for n.
-func (ls *lives) setPhaseAfterStop(n *node, then tree.Phase, r startOptions) {
+func (sv *supervision) setPhaseAfterStop(n *node, then tree.Phase, r startOptions) {
 	l := n.life
 	if then != tree.PhasePaused {
 		l.Bound = nil
 	}
 	l.Then, l.Stay, l.Only, l.Avoid, l.Start = then, r.stay, r.only, r.avoid, r.reason
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // finishStop handles the end of a life that was stopping. nodeLost says that its node is gone too, or
 // may be unable to run the next life.
-func (ls *lives) finishStop(n *node, nodeLost bool) {
+func (sv *supervision) finishStop(n *node, nodeLost bool) {
 	l := n.life
 	if nodeLost && n.watch != nil {
-		n.watch.Since = ls.at.Time
+		n.watch.Since = sv.at.Time
 	}
 	if l.Then != tree.PhasePending {
-		ls.setIdlePhase(n, l.Then)
+		sv.setIdlePhase(n, l.Then)
 		return
 	}
 	next := life{
@@ -231,11 +213,11 @@ func (ls *lives) finishStop(n *node, nodeLost bool) {
 	if l.Stay && !nodeLost {
 		next.Phase, next.Node = tree.PhaseStarting, l.Node
 	}
-	ls.setLife(n, next)
+	sv.setLife(n, next)
 }
 
 // setIdlePhase puts n into a phase in which it has no process and is not about to start one.
-func (ls *lives) setIdlePhase(n *node, phase tree.Phase) {
+func (sv *supervision) setIdlePhase(n *node, phase tree.Phase) {
 	l := n.life
 	last := l.Last
 	if l.Node != "" {
@@ -248,15 +230,15 @@ func (ls *lives) setIdlePhase(n *node, phase tree.Phase) {
 	if phase == tree.PhasePaused { // keep the plan for the life that follows on resume
 		next.Avoid, next.Only, next.Crashes, next.Owed, next.Bound = l.Avoid, l.Only, l.Crashes, l.Owed, l.Bound
 	}
-	ls.setLife(n, next)
+	sv.setLife(n, next)
 	if phase == phaseRemoved && n.parent == nil {
-		ls.reservations.setReservedRestarts(n, nil)
-		ls.forms.forgetRemovedWorker(n)
+		sv.reservations.setReservedRestarts(n, nil)
+		sv.forms.forgetRemovedWorker(n)
 	}
 }
 
 // recomputeCounters computes every counter again after the shape of the tree changed.
-func (ls *lives) recomputeCounters() {
+func (sv *supervision) recomputeCounters() {
 	var sum func(n *node)
 	sum = func(n *node) {
 		n.unsettled, n.ending, n.notUp = 0, 0, 0
@@ -273,12 +255,12 @@ func (ls *lives) recomputeCounters() {
 			n.notUp += c.notUp
 		}
 	}
-	sum(ls.nodes.root)
-	ls.forms.countOldFormWorkers()
-	ls.changes.sumChildDigests()
-	clear(ls.queue.stopping)
-	for _, n := range ls.nodes.byPath { // order-free: sums
-		ls.queue.addToBatchCount(n, &n.life, +1)
+	sum(sv.nodes.root)
+	sv.forms.countOldFormWorkers()
+	sv.changes.sumChildDigests()
+	clear(sv.queue.stopping)
+	for _, n := range sv.nodes.byPath { // order-free: sums
+		sv.queue.addToBatchCount(n, &n.life, +1)
 	}
-	ls.queue.unblockAll()
+	sv.queue.unblockAll()
 }

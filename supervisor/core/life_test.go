@@ -23,7 +23,7 @@ func TestStoppingLifeKeepsWaitingForItsClient(t *testing.T) {
 	p.play("stop t")
 	db := p.tree.nodes.byPath["t/db"]
 	p.expect("true", db.life.waitsForClient())
-	p.tree.lives.setLife(db, db.life)
+	p.tree.setLife(db, db.life)
 	p.expect("true", db.life.waitsForClient())
 }
 

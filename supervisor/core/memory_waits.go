@@ -12,37 +12,37 @@ import (
 // come after it in the start order.
 
 // onMemoryWait handles EventWaits and EventAdmitted.
-func (ls *lives) onMemoryWait(n *node, ev tree.ChildEvent) error {
+func (sv *supervision) onMemoryWait(n *node, ev tree.ChildEvent) error {
 	l, waits := n.life, ev.Type == tree.EventWaits
 	if l.Phase != tree.PhaseStarting || l.Spawned || l.WaitsForMemory == waits {
 		return tree.ErrStale
 	}
 	l.WaitsForMemory = waits
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 	if waits {
 		cause := tree.Cause{Kind: tree.CausePlacement, Path: n.path, Detail: string(plainText(ev.Detail))}
-		ls.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("waits.memory"))
+		sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("waits.memory"))
 	}
 	return nil
 }
 
 // restartAfterMemoryWait is called when n has stopped waiting for memory, for whatever reason.
-func (ls *lives) restartAfterMemoryWait(n *node) {
-	n.life.Since = ls.at.Time
-	for y := range eachOnTrial(ls.updates, ls.plans) {
+func (sv *supervision) restartAfterMemoryWait(n *node) {
+	n.life.Since = sv.at.Time
+	for y := range sv.eachOnTrial() {
 		if y == n || y.awaitsStartOrder() {
-			ls.plans.restartDeadlines(y)
-			ls.changes.markChanged(y)
+			sv.plans.restartDeadlines(y)
+			sv.changes.markChanged(y)
 		}
 	}
 }
 
 // isHeldUpByMemory reports whether the Deadline of n does not run, because n or an earlier worker waits for memory.
-func (tr *trials) isHeldUpByMemory(n *node) bool {
+func (dp *deploys) isHeldUpByMemory(n *node) bool {
 	if !n.awaitsStartOrder() {
 		return n.life.WaitsForMemory
 	}
-	for y := range eachOnTrial(tr.updates, tr.plans) {
+	for y := range dp.eachOnTrial() {
 		if y.life.WaitsForMemory {
 			return true
 		}
@@ -53,16 +53,16 @@ func (tr *trials) isHeldUpByMemory(n *node) bool {
 func (n *node) awaitsStartOrder() bool { return n.life.Phase == tree.PhaseStarting && !n.life.Released }
 
 // eachOnTrial yields the workers that are being updated, and then those whose planned restart has begun.
-func eachOnTrial(up *updates, pl *plans) iter.Seq[*node] {
+func (dp *deploys) eachOnTrial() iter.Seq[*node] {
 	return func(yield func(*node) bool) {
-		for _, w := range up.groups {
+		for _, w := range dp.updates.groups {
 			for _, n := range w.updating {
 				if !yield(n) {
 					return
 				}
 			}
 		}
-		for _, n := range pl.plannedWorkers() {
+		for _, n := range dp.plans.plannedWorkers() {
 			if n.hasBegunRestart() && !yield(n) {
 				return
 			}

@@ -19,31 +19,31 @@ type migrationWait struct {
 }
 
 // findBlockingMigration returns the migration that keeps n from its update, its stop or its start, or nil.
-func (dw *deployWaits) findBlockingMigration(n *node) *node {
+func (dp *deploys) findBlockingMigration(n *node) *node {
 	switch {
 	case n.nextSpec != nil, n.life.Spared:
-		return dw.compose.findProtector(n)
+		return dp.compose.findProtector(n)
 	case n.shouldServe() && !n.life.mayHaveProcess():
-		return dw.compose.findEarlierMigration(n)
+		return dp.compose.findEarlierMigration(n)
 	}
 	return nil
 }
 
 // findAwaitedMigration returns a migration that keeps the rollout from completing, or nil.
-func (dw *deployWaits) findAwaitedMigration() *node {
-	if len(dw.compose.Migrations) == 0 || !dw.updates.rollout.isActive() {
+func (dp *deploys) findAwaitedMigration() *node {
+	if len(dp.compose.Migrations) == 0 || !dp.updates.rollout.isActive() {
 		return nil
 	}
-	for _, n := range dw.nodes.allWorkers() {
-		if m := dw.findBlockingMigration(n); m != nil {
+	for _, n := range dp.nodes.allWorkers() {
+		if m := dp.findBlockingMigration(n); m != nil {
 			return m
 		}
-		if dw.compose.isCorrectionPending() && dw.startOrder.mustFinish(n) && dw.compose.isProtected(n) {
-			return dw.compose.findProtector(n)
+		if dp.compose.isCorrectionPending() && dp.startOrder.mustFinish(n) && dp.compose.isProtected(n) {
+			return dp.compose.findProtector(n)
 		}
-		if n.hasHeldStart() && dw.updates.rollout.Phase == tree.RolloutReverting { // it returns to a first deploy that is still migrating
-			if y := dw.newSearch().findUnmet(n).worker; y != nil && dw.compose.isProtected(y) {
-				return dw.compose.findProtector(y)
+		if n.hasHeldStart() && dp.updates.rollout.Phase == tree.RolloutReverting { // it returns to a first deploy that is still migrating
+			if y := dp.newSearch().findUnmet(n).worker; y != nil && dp.compose.isProtected(y) {
+				return dp.compose.findProtector(y)
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func (up *updates) migrationDeadline() time.Duration {
 // trackMigrationWait begins and ends rollout.Migration.
 func (ur *updater) trackMigrationWait() {
 	r := ur.updates.rollout
-	switch waits := r.isProgressing() && ur.waits.findAwaitedMigration() != nil; {
+	switch waits := r.isProgressing() && ur.findAwaitedMigration() != nil; {
 	case waits:
 		r.Migration.Until = cmp.Or(r.Migration.Until, ur.at.Time+ur.updates.migrationDeadline())
 		ur.changes.markChanged(ur.nodes.root)
@@ -70,7 +70,7 @@ func (ur *updater) trackMigrationWait() {
 
 // endOverdueMigrationWait handles a wait that has reached its Deadline, and reports whether there is such a wait.
 func (ur *updater) endOverdueMigrationWait() bool {
-	r, m := ur.updates.rollout, ur.waits.findAwaitedMigration()
+	r, m := ur.updates.rollout, ur.findAwaitedMigration()
 	if m == nil || !r.isProgressing() || r.Migration.IsOverdue || ur.at.Time < r.Migration.Until {
 		return false
 	}
@@ -88,17 +88,17 @@ func (ur *updater) endOverdueMigrationWait() bool {
 }
 
 // addMigrationWait adds the wait for a migration to the status of the rollout.
-func (dw *deployWaits) addMigrationWait(s *tree.RolloutStatus) {
-	m := dw.findAwaitedMigration()
-	if m == nil || !dw.updates.rollout.isProgressing() {
+func (dp *deploys) addMigrationWait(s *tree.RolloutStatus) {
+	m := dp.findAwaitedMigration()
+	if m == nil || !dp.updates.rollout.isProgressing() {
 		return
 	}
 	s.Migration = m.path
-	isBusy := slices.ContainsFunc(s.Trying, func(path string) bool { return path != m.path && !dw.nodes.byPath[path].awaitsOrder() })
+	isBusy := slices.ContainsFunc(s.Trying, func(path string) bool { return path != m.path && !dp.nodes.byPath[path].awaitsOrder() })
 	switch {
-	case dw.updates.rollout.Migration.IsOverdue && !isBusy:
+	case dp.updates.rollout.Migration.IsOverdue && !isBusy:
 		s.Phase = tree.RolloutHalted
-		s.Why = cmp.Or(s.Why, renderText(newMessage("migration.overdue", text(m.path), durationText(dw.updates.migrationDeadline()))))
+		s.Why = cmp.Or(s.Why, renderText(newMessage("migration.overdue", text(m.path), durationText(dp.updates.migrationDeadline()))))
 	case !slices.Contains(s.Trying, m.path):
 		s.Trying = append(s.Trying, m.path)
 	}

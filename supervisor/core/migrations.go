@@ -136,20 +136,20 @@ func (cp *composeProject) findEarlierMigration(n *node) *node {
 
 // holdsBackMigration reports whether n is a migration that must not start now. A migration that waits for its update is not
 // tried again with its previous program.
-func (dw *deployWaits) holdsBackMigration(n *node) bool {
-	isOutdated := dw.compose.IsProject && n.nextSpec != nil && dw.updates.isInRollout(n) && dw.startOrder.mustFinish(n)
-	return isOutdated || dw.compose.findEarlierMigration(n) != nil || dw.yieldsToDependency(n)
+func (dp *deploys) holdsBackMigration(n *node) bool {
+	isOutdated := dp.compose.IsProject && n.nextSpec != nil && dp.updates.isInRollout(n) && dp.startOrder.mustFinish(n)
+	return isOutdated || dp.compose.findEarlierMigration(n) != nil || dp.yieldsToDependency(n)
 }
 
 // yieldsToDependency reports whether the migration n must wait for the update of a child that it starts after. It waits
 // for an update that has begun. Unless n has its own turn, it also waits for an update that is due, because its next
 // run would protect that child again, and no restart could end the wait.
-func (dw *deployWaits) yieldsToDependency(n *node) bool {
-	if !dw.compose.hasDeployRules() || !dw.startOrder.mustFinish(n) {
+func (dp *deploys) yieldsToDependency(n *node) bool {
+	if !dp.compose.hasDeployRules() || !dp.startOrder.mustFinish(n) {
 		return false
 	}
-	y := dw.newSearch().search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
-	return y != nil && (y.watch != nil || n.watch == nil && dw.updates.rollout.isProgressing())
+	y := dp.newSearch().search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
+	return y != nil && (y.watch != nil || n.watch == nil && dp.updates.rollout.isProgressing())
 }
 
 // spareProtected marks the protected workers as spared before an edit, and returns them. Afterwards, the caller leaves the
@@ -196,13 +196,13 @@ func (cp *composeProject) stopSparingVolumeUsers(moving []*node) {
 }
 
 // reinstateSpared takes n back into the supervisor s, if an earlier edit has removed and spared it.
-func (ls *lives) reinstateSpared(n, s *node) {
+func (sv *supervision) reinstateSpared(n, s *node) {
 	l := n.life
 	if n.parent != nil || !l.Spared || l.Halted || s.down != "" {
 		return
 	}
 	l.Phase, l.Next, l.Then, l.Spared = tree.PhaseRunning, 0, "", false
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 	n.parent = s
 	n.exclusive = l.Exclusive && (s.exclusive || n.spec.Exclusive)
 }
@@ -250,7 +250,7 @@ func (ur *updater) forgetEndedMigrations() {
 // skipEndedMigration completes the rollback of n. It cancels a restart that this Step may have decided.
 func (ur *updater) skipEndedMigration(n *node) {
 	n.takeNextSpec()
-	ur.editor.newEdit(tree.Cause{Kind: tree.CauseRevert}).skipWorker(n, n.life.isStoppedByOperator())
+	ur.newEdit(tree.Cause{Kind: tree.CauseRevert}).skipWorker(n, n.life.isStoppedByOperator())
 	ur.updates.rollout.Done++
 	ur.updates.recountRollout()
 }

@@ -328,7 +328,7 @@ func TestRollbackLeavesAFailedDatabaseToItsMigration(t *testing.T) {
 	p.edit(projectText("db run=2", "migrate", 1))
 	p.play("settle now", "at 10s", "settle now")
 	db := p.tree.nodes.byPath["t/db"]
-	p.tree.updater.revertRollout(db, tree.Cause{Kind: tree.CauseUpdate}, "")
+	p.tree.revertRollout(db, tree.Cause{Kind: tree.CauseUpdate}, "")
 	p.expect("running true", db.life.Phase, p.tree.compose.isProtected(db))
 }
 
@@ -345,7 +345,7 @@ func TestStalledUpdateThatWaitsForAMigrationWakesAtTheEarlierTime(t *testing.T) 
 	r := p.tree.updates.rollout
 	for _, offset := range []time.Duration{-time.Second, time.Second} {
 		r.StalledUntil = r.Migration.Until + offset
-		next, _ := p.tree.updater.nextRolloutCheck()
+		next, _ := p.tree.nextRolloutCheck()
 		p.expect(min(r.StalledUntil, r.Migration.Until).String(), next)
 	}
 }

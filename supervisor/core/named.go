@@ -139,7 +139,7 @@ func (ur *updater) onChangeNames(in tree.ChangeNames) error {
 	if err != nil || len(add)+len(remove) == 0 {
 		return err
 	}
-	e := ur.editor.newEdit(operatorCause(in.By))
+	e := ur.newEdit(operatorCause(in.By))
 	for _, name := range slices.Backward(remove) {
 		e.removeNamed(ur.nodes.byPath[s.path+"/"+name])
 	}
@@ -190,7 +190,7 @@ func (e *edit) addNamed(s *node, path string) {
 	delete(e.nodes.leaving, n)
 	e.pools.insertInstance(n)
 	n.unsettled, n.ending, n.notUp = 0, 0, 0
-	e.lives.addToCounters(n, 0, boolToInt(n.life.Phase == tree.PhaseStopping), 0)
+	e.addToCounters(n, 0, boolToInt(n.life.Phase == tree.PhaseStopping), 0)
 	e.queue.addToBatchCount(n, &n.life, +1)
 	e.changes.includeInDigest(n)
 	e.changes.markChanged(n)
@@ -209,7 +209,7 @@ func (ps *pools) insertInstance(n *node) {
 func (e *edit) removeNamed(n *node) {
 	s := n.parent
 	e.queue.addToBatchCount(n, &n.life, -1)
-	e.lives.addToCounters(n, 0, -n.ending, 0)
+	e.addToCounters(n, 0, -n.ending, 0)
 	e.changes.excludeFromDigest(n)
 	i := s.searchInstance(n.path)
 	s.children = slices.Delete(s.children, i, i+1)
@@ -220,10 +220,10 @@ func (e *edit) removeNamed(n *node) {
 }
 
 // restoreNamed adds a node for a stored child if it is an instance of a named pool.
-func (ed *editor) restoreNamed(instance string) {
-	if s := ed.nodes.byPath[path.Dir(instance)]; s != nil && s.spec.IsNamedPool() && ed.nodes.byPath[instance] == nil {
-		n := ed.buildSubtree(instance, s, &s.spec.Children[0], nil)
+func (ur *updater) restoreNamed(instance string) {
+	if s := ur.nodes.byPath[path.Dir(instance)]; s != nil && s.spec.IsNamedPool() && ur.nodes.byPath[instance] == nil {
+		n := ur.buildSubtree(instance, s, &s.spec.Children[0], nil)
 		n.inheritExclusive(s.exclusive)
-		ed.pools.insertInstance(n)
+		ur.pools.insertInstance(n)
 	}
 }

@@ -25,9 +25,9 @@ const (
 	fitnessHealthy
 )
 
-func (tr *trials) fitnessOf(n *node) fitness {
+func (dp *deploys) fitnessOf(n *node) fitness {
 	switch {
-	case tr.wasFailing(n):
+	case dp.wasFailing(n):
 		return fitnessFailing
 	case !n.life.isServing():
 		return fitnessDown
@@ -77,18 +77,18 @@ func (p *schedule) skipNamedTrials(w *rolloutGroup, conditions *conditionSearch)
 		return false
 	}
 	for _, n := range w.updating {
-		if p.updates.isProvenFor(n) && p.trials.wasFailing(n) && !n.life.isServing() && !p.updates.goesBack() && !n.isUpdateBlocked() {
+		if p.updates.isProvenFor(n) && p.wasFailing(n) && !n.life.isServing() && !p.updates.goesBack() && !n.isUpdateBlocked() {
 			found = true
-			p.add(func() { p.updater.leaveBehind(n, newMessage("names.untried")) })
+			p.add(func() { p.leaveBehind(n, newMessage("names.untried")) })
 		}
 	}
 	order := p.updates.currentUpdateOrder()
 	for _, n := range w.waiting {
 		switch {
-		case !p.updates.isProvenFor(n) || p.trials.fitnessOf(n) == fitnessHealthy:
+		case !p.updates.isProvenFor(n) || p.fitnessOf(n) == fitnessHealthy:
 		case p.mayUpdateNamedNow(n, order, conditions):
 			found = true
-			p.add(func() { p.updater.updateWithoutTrial(w, n) })
+			p.add(func() { p.updateWithoutTrial(w, n) })
 		}
 	}
 	return found
@@ -112,8 +112,8 @@ func (ur *updater) updateWithoutTrial(w *rolloutGroup, n *node) {
 
 // listCandidates returns the waiting workers of the group that may have a turn. In each named pool, these are the instances with
 // the best fitness, and those that need no trial because they will not run.
-func (tr *trials) listCandidates(w *rolloutGroup) []*node {
-	if len(tr.named.pools) == 0 {
+func (dp *deploys) listCandidates(w *rolloutGroup) []*node {
+	if len(dp.named.pools) == 0 {
 		return w.waiting
 	}
 	best := make(map[*node]fitness)
@@ -125,10 +125,10 @@ func (tr *trials) listCandidates(w *rolloutGroup) []*node {
 	needsTrial := func(n *node) bool { return n.isNamed() && !n.life.isStoppedByOperator() && !n.staysFinished() }
 	for _, n := range w.waiting {
 		if needsTrial(n) && !n.isUpdateBlocked() {
-			best[n.parent] = max(best[n.parent], tr.fitnessOf(n))
+			best[n.parent] = max(best[n.parent], dp.fitnessOf(n))
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(w.waiting), func(n *node) bool { return needsTrial(n) && tr.fitnessOf(n) < best[n.parent] })
+	return slices.DeleteFunc(slices.Clone(w.waiting), func(n *node) bool { return needsTrial(n) && dp.fitnessOf(n) < best[n.parent] })
 }
 
 // hasProvenRevision reports whether the new instance n can start with the revision from before the rollout. It cannot if its
@@ -144,6 +144,6 @@ func (e *edit) hasProvenRevision(n *node) bool {
 
 // restartsWithoutTrial reports whether n is a named instance that is broken already, so that its failure after a planned restart
 // must not keep the other instances from theirs.
-func (tr *trials) restartsWithoutTrial(n *node) bool {
-	return n.isNamed() && (!n.life.isServing() || tr.isFailing(n))
+func (dp *deploys) restartsWithoutTrial(n *node) bool {
+	return n.isNamed() && (!n.life.isServing() || dp.isFailing(n))
 }

@@ -25,7 +25,7 @@ func TestForgettingOldRestartsChangesOnlyInstancesThatHaveRestarted(t *testing.T
 	p := newTenants(t, "p named=9")
 	p.playHistory("crash t/p/a, wait 2m")
 	for _, n := range p.tree.nodes.root.workersInSubtree() {
-		p.tree.updater.forgetOldRestarts(n)
+		p.tree.forgetOldRestarts(n)
 	}
 	p.expect("[] [t/p/a]", p.inspect("t/p/a").Charges(), p.tree.Changed())
 }
@@ -60,8 +60,8 @@ func TestProvenRevisionEndsTheTrialOfAFailingInstanceThatIsDown(t *testing.T) {
 	p.expectPool("updating a=2 b=2:starting") // no update touches a paused instance
 
 	p.play("wake t/p/b")
-	due := schedule{turns: &p.tree.turns, now: p.now}
-	p.expect("true", due.skipNamedTrials(p.tree.updates.groups[0], p.tree.waits.newSearch()))
+	due := schedule{updater: &p.tree.updater, now: p.now}
+	p.expect("true", due.skipNamedTrials(p.tree.updates.groups[0], p.tree.newSearch()))
 	p.play("advance")
 	p.expectPool("done a=2 b=2:starting")
 	p.expect(string(newMessage("names.untried")), p.tree.journal.lastDecision(p.inspect("t/p/b").n).Sentence)

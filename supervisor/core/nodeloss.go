@@ -25,87 +25,77 @@ import (
 // exclusive has no lease. If its node is disconnected before this life has stopped, it may overlap with
 // the first exclusive life.
 
-// nodeLosses handles the inputs about lost nodes, fenced lives and kept lives.
-type nodeLosses struct {
-	*basics
-	hosts        *hostIndex
-	reservations *reservations
-	compose      *composeProject
-	lives        *lives
-	supervision  *supervision
-}
-
 // onNodeLost handles the loss of a node. Every life on the node ends, with two exceptions: the lives in
 // in.Keep and, while the node's lease may still be valid, exclusive lives that may have a process. These
 // stay as they are, and children that need them to end wait. The lives of in.Tied are set aside (kept.go).
 //
 // The loss is not the children's fault, so no restart is counted. Each supervisor acts once, however
 // many of its children were on the node. A node that is only fenced loses only its exclusive lives.
-func (nl *nodeLosses) onNodeLost(in tree.NodeLost) error {
+func (is *inputs) onNodeLost(in tree.NodeLost) error {
 	keep := make(map[tree.Ref]bool, len(in.Keep))
 	for _, ref := range in.Keep {
 		keep[ref] = true
 	}
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
 	var lost, kept []*node
-	for _, n := range nl.hosts.workersOnHost(in.Node) {
+	for _, n := range is.hosts.workersOnHost(in.Node) {
 		l := n.life
 		if in.Apart && l.mayHaveProcess() {
-			nl.reservations.reserveRestarts(n, in.Node, in.Restarted)
+			is.reservations.reserveRestarts(n, in.Node, in.Restarted)
 		}
 		if in.Restarted && l.Alone > 0 { // a restarted agent counts from 0 again
 			l.Alone = 0
-			nl.lives.setLife(n, l)
+			is.setLife(n, l)
 		}
 		switch _, isTied := slices.BinarySearch(in.Tied, n.path); {
 		case in.Fenced && !(l.Exclusive && l.mayHaveProcess()):
-		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess() && !n.isGuest(nl.at.Time):
+		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess() && !n.isGuest(is.at.Time):
 		case in.Leased && l.Exclusive && l.mayHaveProcess():
-			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
-		case isTied && nl.compose.mustStrand(n):
-			nl.lives.strandLife(n)
-			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept.migration"))
-		case isTied && nl.supervision.jobs.mayStrandJob(n):
-			nl.lives.strandLife(n)
-			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
+			is.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
+		case isTied && is.compose.mustStrand(n):
+			is.strandLife(n)
+			is.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept.migration"))
+		case isTied && is.supervision.mayStrandJob(n):
+			is.strandLife(n)
+			is.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
 		case isTied && l.isActive() && !l.Exclusive && n.job == nil:
-			nl.lives.keepLife(n)
+			is.keepLife(n)
 			kept = append(kept, n)
 		case l.Phase == tree.PhaseStopping:
-			nl.lives.finishLostStop(n, !in.Restarted || n.isGuest(nl.at.Time), cause, newMessage("ended-with-node"))
+			is.finishLostStop(n, !in.Restarted || n.isGuest(is.at.Time), cause, newMessage("ended-with-node"))
 		default:
-			if nl.endLostLife(n, cause) {
+			if is.endLostLife(n, cause) {
 				lost = append(lost, n)
 			}
 		}
 	}
-	nl.supervision.restartDisplaced(lost, startOptions{stay: in.Restarted, reason: "failover:" + in.Node}, cause)
+	is.restartDisplaced(lost, startOptions{stay: in.Restarted, reason: "failover:" + in.Node}, cause)
 	for _, n := range kept {
 		if n.life.Kept != nil { // its group has not restarted
-			nl.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
+			is.journal.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
 		}
 	}
 	return nil
 }
 
 // finishLostStop ends a stopping life whose node will not confirm the stop. nodeLost is as for finishStop.
-func (ls *lives) finishLostStop(n *node, nodeLost bool, cause tree.Cause, sentence text) {
+func (sv *supervision) finishLostStop(n *node, nodeLost bool, cause tree.Cause, sentence text) {
 	l := n.life
 	n.saveRestartTally(l)
-	ls.finishStop(n, nodeLost)
-	ls.journal.recordDecisionOn(n, l.Node, tree.VerdictStopped, cause, sentence)
+	sv.finishStop(n, nodeLost)
+	sv.journal.recordDecisionOn(n, l.Node, tree.VerdictStopped, cause, sentence)
 }
 
 // endLostLife ends a life that was not stopping, and reports whether the caller must pass n to restartDisplaced.
-func (nl *nodeLosses) endLostLife(n *node, cause tree.Cause) (isDisplaced bool) {
+func (is *inputs) endLostLife(n *node, cause tree.Cause) (isDisplaced bool) {
 	l := n.life
 	n.saveRestartTally(l)
 	if n.effectivePause() != nil {
-		nl.supervision.onLostWhilePaused(n, cause)
+		is.onLostWhilePaused(n, cause)
 		return false
 	}
 	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
-	nl.lives.setLife(n, l)
+	is.setLife(n, l)
 	return true
 }
 
@@ -117,30 +107,30 @@ const noLeaseDelay = time.Second
 // onFenced handles an exclusive life that was killed, or never started, because its node's lease ran
 // out. This is like the loss of the node, but only for this child. The node may have a lease again by
 // now, so placement may choose it again.
-func (nl *nodeLosses) onFenced(n *node, ev tree.ChildEvent) {
+func (is *inputs) onFenced(n *node, ev tree.ChildEvent) {
 	l := n.life
 	if l.Phase == tree.PhaseStopping {
-		nl.lives.onStopConfirmed(n, ev, false)
+		is.onStopConfirmed(n, ev, false)
 		return
 	}
 	if n.effectivePause() != nil {
-		nl.supervision.onLostWhilePaused(n, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
+		is.onLostWhilePaused(n, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
 		return
 	}
 	r := startOptions{anywhere: true, reason: "failover:" + l.Node}
 	if !l.Spawned {
-		r.notBefore = nl.at.Time + noLeaseDelay
+		r.notBefore = is.at.Time + noLeaseDelay
 	}
 	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
-	nl.lives.setLife(n, l)
-	nl.supervision.restartDisplaced([]*node{n}, r, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
+	is.setLife(n, l)
+	is.restartDisplaced([]*node{n}, r, tree.Cause{Kind: tree.CauseNodeLost, Path: l.Node, Detail: string(describeEnd(ev))})
 }
 
 // restartDisplaced restarts children that lost their node or must leave it. Each supervisor applies its
 // strategy once. Supervisors act in start order, so an outer group may already have restarted all
 // children of a supervisor; its strategy is then not applied again.
 func (sv *supervision) restartDisplaced(displaced []*node, r startOptions, cause tree.Cause) {
-	displaced = sv.jobs.handleDisplacedJobs(displaced, cause)
+	displaced = sv.handleDisplacedJobs(displaced, cause)
 	among := make(map[*node]bool, len(displaced))
 	of := make(map[*node][]*node) // for each supervisor, its displaced children in start order
 	for _, n := range displaced {
@@ -154,7 +144,7 @@ func (sv *supervision) restartDisplaced(displaced []*node, r startOptions, cause
 			continue // an outer group has ended s for good
 		case sv.isRenewedInThisStep(members[0]): // an outer group has restarted all of s
 			for _, n := range members {
-				sv.lives.startNextLife(n, n.optionsForGuest(sv.at.Time, r))
+				sv.startNextLife(n, n.optionsForGuest(sv.at.Time, r))
 			}
 			continue
 		}
@@ -175,11 +165,11 @@ func (sv *supervision) restartDisplaced(displaced []*node, r startOptions, cause
 func (sv *supervision) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	host := n.life.Node
 	if n.spec.RestartType == tree.Temporary && cause.Kind == tree.CauseNodeLost {
-		sv.lives.setIdlePhase(n, tree.PhaseFailed)
+		sv.setIdlePhase(n, tree.PhaseFailed)
 		sv.journal.recordDecisionOn(n, host, tree.VerdictFail, cause, newMessage("lost.temporary"))
 		return
 	}
-	sv.lives.startNextLife(n, r)
+	sv.startNextLife(n, r)
 	verdict, what := tree.VerdictMove, "uprooted.moves"
 	switch {
 	case n.home != "" && !r.stay:

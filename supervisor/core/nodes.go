@@ -88,17 +88,17 @@ func (ur *updater) onMembersChanged(in tree.Nodes) error {
 	}
 	sh := ur.pools.shapeForSpec(&ur.nodes.spec)
 	sh.Members = members
-	ur.editor.rebuildNodes(ur.nodes.spec, sh, tree.Cause{Kind: tree.CauseNodes, Detail: string(newMessage("nodes-changed"))}, nil).startAddedAndChanged(false)
+	ur.rebuildNodes(ur.nodes.spec, sh, tree.Cause{Kind: tree.CauseNodes, Detail: string(newMessage("nodes-changed"))}, nil).startAddedAndChanged(false)
 	ur.continueWithNewInstances()
-	ur.lives.updateAwayFlags()
+	ur.updateAwayFlags()
 	return nil
 }
 
 // updateAwayFlags updates life.Away for the each_node instances that wait for their node.
-func (ls *lives) updateAwayFlags() {
-	ls.nodes.root.walk(func(n *node) {
-		if n.home != "" && n.life.Phase == tree.PhasePending && n.life.Away != ls.pools.isHomeNodeAway(n) {
-			ls.setLife(n, n.life)
+func (sv *supervision) updateAwayFlags() {
+	sv.nodes.root.walk(func(n *node) {
+		if n.home != "" && n.life.Phase == tree.PhasePending && n.life.Away != sv.pools.isHomeNodeAway(n) {
+			sv.setLife(n, n.life)
 		}
 	})
 }

@@ -54,7 +54,7 @@ func (ur *updater) describeOldForm(next *tree.ChildSpec) (old tree.ChildSpec, mu
 	if n == nil || n.parent == nil || len(next.StartsAfter) == 0 || n.spec.Many() == next.Many() {
 		return old, false
 	}
-	for _, y := range slices.Backward(ur.trials.brokenFirst(n.workersInSubtree())) {
+	for _, y := range slices.Backward(ur.brokenFirst(n.workersInSubtree())) {
 		if y.childInSpec() != n || y.job != nil || !y.shouldServe() || y.hasHeldStart() {
 			continue
 		}
@@ -97,12 +97,12 @@ func (cp *composeProject) instanceNameAfterUpdate(n *node) string {
 // changeForms gives a service its new form if nothing holds back the update of its workers.
 func (p *schedule) changeForms() {
 	mustWait := func(n *node) bool {
-		return p.waits.isHeldBySibling(n) || p.compose.isProtected(n) || p.isBlocked(n) || p.inStep && p.isRenewedInThisStep(n)
+		return p.isHeldBySibling(n) || p.compose.isProtected(n) || p.isBlocked(n) || p.inStep && p.isRenewedInThisStep(n)
 	}
 	for _, old := range p.compose.OldForms {
 		workers := p.nodes.byPath[p.nodes.root.path+"/"+old.ID].workersInSubtree()
 		if p.updates.rollout.isProgressing() && !slices.ContainsFunc(workers, mustWait) {
-			p.add(func() { p.updater.replaceOldForm(old.ID) })
+			p.add(func() { p.replaceOldForm(old.ID) })
 		}
 	}
 }
@@ -110,11 +110,11 @@ func (p *schedule) changeForms() {
 func (ur *updater) replaceOldForm(id string) {
 	ur.compose.forgetOldForm(id)
 	cause := updateCause(ur.updates.rollout.By)
-	e := ur.editor.rebuildNodes(ur.nodes.spec, ur.pools.shapeForSpec(&ur.nodes.spec), cause, nil)
+	e := ur.rebuildNodes(ur.nodes.spec, ur.pools.shapeForSpec(&ur.nodes.spec), cause, nil)
 	e.keepsSpec = true
 	e.startAddedAndChanged(false)
 	for _, n := range e.added {
-		if n.shouldServe() && !ur.waits.isHeldBySibling(n) { // it has its turn now, so it waits for no sibling
+		if n.shouldServe() && !ur.isHeldBySibling(n) { // it has its turn now, so it waits for no sibling
 			ur.startOrder.setHeldStart(n, "")
 		}
 	}

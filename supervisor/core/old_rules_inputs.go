@@ -49,7 +49,7 @@ func (t *Tree) restartByOldRules(in tree.Restart) error {
 			return err
 		}
 	}
-	return t.operator.onRestart(in)
+	return t.onRestart(in)
 }
 
 // scaleByOldRules scales only pools below admissionLevel, and no single worker below takeoverLevel.
@@ -61,14 +61,14 @@ func (t *Tree) scaleByOldRules(in tree.Scale) error {
 	case t.level < takeoverLevel && n.isWorker():
 		return refusalError("scale.no-set", text(n.path))
 	}
-	return t.updater.onScale(in)
+	return t.onScale(in)
 }
 
 func (t *Tree) controlRolloutByOldRules(in tree.Rollout) error {
 	if t.level < messagesLevel && !t.updates.rollout.isActive() {
 		in.Verb = tree.RolloutPause // all verbs get the same refusal
 	}
-	err := t.updater.onRolloutCommand(in)
+	err := t.onRolloutCommand(in)
 	if t.level < admissionLevel && t.updates.rollout != nil {
 		t.updates.rollout.Paused = ""
 	}
@@ -77,7 +77,7 @@ func (t *Tree) controlRolloutByOldRules(in tree.Rollout) error {
 
 // retryByOldRules does not mark a retry as early below dependencyLevel, so its failure doubles the delay.
 func (t *Tree) retryByOldRules(in tree.Retry) error {
-	err := t.supervision.onRetry(in)
+	err := t.onRetry(in)
 	if n := t.nodes.byPath[in.Path]; err == nil && t.level < dependencyLevel && n.latestRetry().isEarly() {
 		unmarked := *n.latestRetry()
 		unmarked.Planned = 0
@@ -88,7 +88,7 @@ func (t *Tree) retryByOldRules(in tree.Retry) error {
 
 // tickJobByOldRules forgets a skipped due time below admissionLevel, so no run makes up for it.
 func (t *Tree) tickJobByOldRules(in tree.JobTick) error {
-	err := t.jobs.onJobTick(in)
+	err := t.onJobTick(in)
 	if err == nil && t.level < admissionLevel {
 		attempt := &t.nodes.byPath[in.Path].job.Attempt
 		attempt.SkippedDue, attempt.SkippedAt = 0, 0

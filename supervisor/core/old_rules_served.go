@@ -18,24 +18,24 @@ import (
 //   - A rollback does not wait for the other services, which may never serve with the revision that it restores.
 
 // recordServed takes the place of recordFailing.
-func (tr *trials) recordServed(next *rollout) {
+func (dp *deploys) recordServed(next *rollout) {
 	if next.Phase == tree.RolloutReverting {
-		next.Served = tr.updates.rollout.Served
+		next.Served = dp.updates.rollout.Served
 	} else {
-		next.Served = tr.listServed()
+		next.Served = dp.listServed()
 	}
 }
 
 // wasFailingByOldRules is wasFailing for a rollout that began below failingLevel. Once the level has risen, the rollout ends by
 // today's rules, and the services that had not served count as failing.
-func (tr *trials) wasFailingByOldRules(n *node) bool {
+func (dp *deploys) wasFailingByOldRules(n *node) bool {
 	switch {
-	case tr.level < failingLevel:
+	case dp.level < failingLevel:
 		return false
-	case len(tr.updates.rollout.Served) == 0:
-		return tr.compose.isCorrecting()
+	case len(dp.updates.rollout.Served) == 0:
+		return dp.compose.isCorrecting()
 	}
-	return !tr.updates.hasServed(n) && !tr.startOrder.mustFinish(n) && tr.updates.isInBase(n)
+	return !dp.updates.hasServed(n) && !dp.startOrder.mustFinish(n) && dp.updates.isInBase(n)
 }
 
 // isInBase reports whether the revision that a rollback restores has the child of the worker n.
@@ -46,28 +46,28 @@ func (up *updates) isInBase(n *node) bool {
 
 // listServed returns rollout.Served for a rollout that replaces the current one. It keeps the services of the current rollout, which are
 // about the same revision, because that rollout may be restarting them.
-func (tr *trials) listServed() (paths []string) {
-	if tr.level < servedLevel || !tr.compose.IsProject {
+func (dp *deploys) listServed() (paths []string) {
+	if dp.level < servedLevel || !dp.compose.IsProject {
 		return nil
 	}
-	if tr.updates.rollout != nil {
-		paths = slices.Clone(tr.updates.rollout.Served)
+	if dp.updates.rollout != nil {
+		paths = slices.Clone(dp.updates.rollout.Served)
 	}
-	base := tr.nodes.spec
-	if previous := tr.updates.rollbackSpec(); previous != nil {
+	base := dp.nodes.spec
+	if previous := dp.updates.rollbackSpec(); previous != nil {
 		base = *previous
 	}
-	outline := tr.pools.currentShape().Outline(base)
+	outline := dp.pools.currentShape().Outline(base)
 	worksWithBase := func(n *node) bool {
-		return tr.hasSameWorker(outline, n.pathInSpec(), n.spec) && tr.compose.hasWorked(n, 0)
+		return dp.hasSameWorker(outline, n.pathInSpec(), n.spec) && dp.compose.hasWorked(n, 0)
 	}
 	for _, path := range appendMigrationPaths(nil, base.Name, base.Children) {
-		if m := tr.nodes.byPath[path]; m == nil || !slices.ContainsFunc(m.workersInSubtree(), worksWithBase) {
+		if m := dp.nodes.byPath[path]; m == nil || !slices.ContainsFunc(m.workersInSubtree(), worksWithBase) {
 			return paths // a rollback would run a migration that has never succeeded
 		}
 	}
-	for _, n := range tr.nodes.root.workersInSubtree() {
-		if n.job == nil && !tr.startOrder.mustFinish(n) && !n.life.hasFinished() && worksWithBase(n) {
+	for _, n := range dp.nodes.root.workersInSubtree() {
+		if n.job == nil && !dp.startOrder.mustFinish(n) && !n.life.hasFinished() && worksWithBase(n) {
 			paths = append(paths, n.pathInSpec())
 		}
 	}
@@ -111,13 +111,13 @@ func (up *updates) endTrialIfPassed(n *node, p tree.UpdatePolicy) {
 }
 
 // nextCheckDuringHalt returns the next time at which a trial that has outlasted a halt passes or fails.
-func (tr *trials) nextCheckDuringHalt() (at time.Duration, ok bool) {
-	for _, w := range tr.updates.groups {
+func (dp *deploys) nextCheckDuringHalt() (at time.Duration, ok bool) {
+	for _, w := range dp.updates.groups {
 		for _, n := range w.updating {
 			if !n.watch.OutlastsHalt {
 				continue
 			}
-			if d, due := tr.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
+			if d, due := dp.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
 				at, ok = d, true
 			}
 		}

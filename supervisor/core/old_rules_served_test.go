@@ -229,7 +229,7 @@ func TestPropertiesOfCorrections(t *testing.T) {
 		}
 		w.mustTry(tree.Start{Path: "t", By: "ann"})
 		w.checkNothingPlanned()
-		if at, isDue := w.tree.updater.nextRolloutCheck(); isDue {
+		if at, isDue := w.tree.nextRolloutCheck(); isDue {
 			rt.Fatalf("the rollout still waits until %v: %+v", at, w.tree.updates.rollout)
 		}
 	}, outlasted)
@@ -269,13 +269,13 @@ func TestOldCorrectionCountsAllServicesAsFailingOnceTheLevelHasRisen(t *testing.
 	p := newProjectWith(t, servedLevel-1, "web; side")
 	p.playHistory("restart t/side, apply web run=2; side run=2")
 	web := p.inspect("t/web").n
-	p.expect("[] false", p.tree.State().Rollout.Served, p.tree.trials.wasFailing(web))
+	p.expect("[] false", p.tree.State().Rollout.Served, p.tree.wasFailing(web))
 	p.playHistory("level 8, wait 1s")
-	p.expect("true", p.tree.trials.wasFailing(web))
+	p.expect("true", p.tree.wasFailing(web))
 }
 
 func TestOldUpdateOfATreeFileCountsNoWorkerAsFailing(t *testing.T) {
 	p := newShop(t, servedLevel, "web")
 	p.playHistory("apply web run=2, level 8, wait 1s")
-	p.expect("[] false", p.tree.State().Rollout.Served, p.tree.trials.wasFailing(p.inspect("t/web").n))
+	p.expect("[] false", p.tree.State().Rollout.Served, p.tree.wasFailing(p.inspect("t/web").n))
 }

@@ -12,7 +12,7 @@ import (
 
 // oldRulesHaltForVolume reports whether such a failure in the group w halts the update.
 func (ur *updater) oldRulesHaltForVolume(w *rolloutGroup) bool {
-	return ur.level < keptCodeLevel && w.policy.AutoRevert && ur.trials.findUpdatedVolumeOwner() != nil
+	return ur.level < keptCodeLevel && w.policy.AutoRevert && ur.findUpdatedVolumeOwner() != nil
 }
 
 func (ur *updater) oldRulesHaltForLateCrash(w *rolloutGroup) bool {
@@ -20,22 +20,22 @@ func (ur *updater) oldRulesHaltForLateCrash(w *rolloutGroup) bool {
 }
 
 // blameVolumeByOldRules adds the reason for the halt to the description of a failure.
-func (tr *trials) blameVolumeByOldRules(failure text) text {
-	return newMessage("halted.stuck", failure, newMessage("errors.volume", text(tr.findUpdatedVolumeOwner().path)))
+func (dp *deploys) blameVolumeByOldRules(failure text) text {
+	return newMessage("halted.stuck", failure, newMessage("errors.volume", text(dp.findUpdatedVolumeOwner().path)))
 }
 
 // findUpdatedVolumeOwner returns a worker with a volume of its own that a revert would give another program, or nil. The
 // new program may have converted the data, so errors alone do not justify going back.
-func (tr *trials) findUpdatedVolumeOwner() (found *node) {
-	if tr.updates.rollout.Base == nil {
+func (dp *deploys) findUpdatedVolumeOwner() (found *node) {
+	if dp.updates.rollout.Base == nil {
 		return nil
 	}
-	base := tr.pools.currentShape().Outline(*tr.updates.rollout.Base)
-	tr.nodes.root.walk(func(n *node) {
+	base := dp.pools.currentShape().Outline(*dp.updates.rollout.Base)
+	dp.nodes.root.walk(func(n *node) {
 		if found != nil || !n.isWorker() || n.nextSpec != nil || n.job != nil {
 			return
 		}
-		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !tr.hasSameWorker(base, n.pathInSpec(), n.spec) && !tr.keepsItsCode(n) {
+		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !dp.hasSameWorker(base, n.pathInSpec(), n.spec) && !dp.keepsItsCode(n) {
 			found = n
 		}
 	})
@@ -44,19 +44,19 @@ func (tr *trials) findUpdatedVolumeOwner() (found *node) {
 
 // keepsItsCode reports whether the rollout has given n only other encrypted values, or another path with the same image.
 // Neither converts the data in its volumes.
-func (tr *trials) keepsItsCode(n *node) (keeps bool) {
-	if tr.oldRulesSeeNewCodeInAnyChange() {
+func (dp *deploys) keepsItsCode(n *node) (keeps bool) {
+	if dp.oldRulesSeeNewCodeInAnyChange() {
 		return false
 	}
 	now := n.spec.Program
-	tr.updates.rollout.Base.EachProgram(func(path string, was *tree.Program) {
+	dp.updates.rollout.Base.EachProgram(func(path string, was *tree.Program) {
 		sharesVolume := slices.ContainsFunc(was.Volumes, func(v tree.Volume) bool { return !v.Shared && slices.Contains(now.Volumes, v) })
 		switch {
 		case !sharesVolume:
 		case path != n.pathInSpec():
 			keeps = was.Container != nil && now.Container != nil && equalJSON(was.Container.Folders, now.Container.Folders)
 		default:
-			keeps = !maps.Equal(was.SecretEnv, now.SecretEnv) && tr.sameProgramExceptSecrets(withoutEncrypted(*was), withoutEncrypted(*now))
+			keeps = !maps.Equal(was.SecretEnv, now.SecretEnv) && dp.sameProgramExceptSecrets(withoutEncrypted(*was), withoutEncrypted(*now))
 		}
 	})
 	return keeps

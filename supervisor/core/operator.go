@@ -7,37 +7,27 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// operator handles the commands that start, stop, restart, move, reset and delete children.
-type operator struct {
-	*basics
-	retries     *retries
-	extras      *extraInstances
-	compose     *composeProject
-	lives       *lives
-	jobs        *jobs
-	supervision *supervision
-	turns       *turns
-}
+// This file handles the commands that start, stop, restart, move, reset and delete children.
 
 // onStart starts the children at and below a path that do not run. A supervisor that had failed or was
 // stopped starts as new, with empty restart windows. In a supervisor that runs, the stopped and failed
 // children start.
-func (op *operator) onStart(in tree.Start) error {
-	n, err := op.nodes.findStartable(in.Path)
+func (is *inputs) onStart(in tree.Start) error {
+	n, err := is.nodes.findStartable(in.Path)
 	if err != nil {
 		return err
 	}
 	cause := startCause(in.By)
 	switch {
-	case cause.Kind == tree.CauseRetry && (n.parent != nil || !op.nodes.failed):
+	case cause.Kind == tree.CauseRetry && (n.parent != nil || !is.nodes.failed):
 		return tree.ErrStale // somebody has started or stopped the tree since
 	case n.isWorker():
-		op.supervision.startWorker(n, cause)
+		is.startWorker(n, cause)
 		return nil
 	case n.parent == nil:
-		op.nodes.failed = false
+		is.nodes.failed = false
 	}
-	op.supervision.startSubtree(n, false, cause)
+	is.startSubtree(n, false, cause)
 	return nil
 }
 
@@ -45,7 +35,7 @@ func (op *operator) onStart(in tree.Start) error {
 // starts as new. A retry (retry_after) does not start children that an operator stopped.
 func (sv *supervision) startSubtree(n *node, asNew bool, cause tree.Cause) {
 	if n.retired || cause.Kind == tree.CauseRetry && (n.down == tree.PhaseStopped || n.isWorker() && n.life.isStoppedByOperator()) {
-		sv.lives.joinStopsToBatch(n)
+		sv.joinStopsToBatch(n)
 		return
 	}
 	if n.isWorker() {
@@ -57,7 +47,7 @@ func (sv *supervision) startSubtree(n *node, asNew bool, cause tree.Cause) {
 		phase := n.life.phaseAfterStop()
 		switch starts := asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed || sv.retries.waitsForRetry(n); {
 		case starts && n.life.Skipped:
-			sv.lives.keepSkipped(n, cause)
+			sv.keepSkipped(n, cause)
 		case starts:
 			sv.startWorker(n, cause)
 		}
@@ -90,7 +80,7 @@ func startCause(by string) tree.Cause {
 func (sv *supervision) startWorker(n *node, cause tree.Cause) {
 	switch l := n.life; {
 	case n.job != nil:
-		sv.jobs.startJob(n, cause)
+		sv.startJob(n, cause)
 		return
 	case cause.Kind == tree.CauseOperator && sv.retries.waitsForRetry(n): // the operator does not want to wait
 	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting, l.Phase == tree.PhaseRunning, l.isRestarting():
@@ -100,30 +90,30 @@ func (sv *supervision) startWorker(n *node, cause tree.Cause) {
 		sv.postponeStart(n, cause)
 		return
 	}
-	sv.lives.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
+	sv.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
 	if cause.Kind != tree.CauseInitial || !sv.journal.recordFirstStartCompactly(n, tree.VerdictStart) {
 		sv.journal.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
 	}
 }
 
 // onStop ends every life at and below the path. They stay stopped until a Start.
-func (op *operator) onStop(in tree.Stop) error {
-	if n := op.nodes.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
-		op.compose.setSpared(n, false)
-		op.journal.recordDecision(n, tree.VerdictStop, operatorCause(in.By), newMessage("stops"))
+func (is *inputs) onStop(in tree.Stop) error {
+	if n := is.nodes.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
+		is.compose.setSpared(n, false)
+		is.journal.recordDecision(n, tree.VerdictStop, operatorCause(in.By), newMessage("stops"))
 		return nil
 	}
-	n, err := op.nodes.findInSpec(in.Path)
+	n, err := is.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if op.nodes.deleting {
-		return refusalError("deleting", text(op.nodes.spec.Name))
+	if is.nodes.deleting {
+		return refusalError("deleting", text(is.nodes.spec.Name))
 	}
 	if n.parent == nil {
-		op.nodes.failed = false
+		is.nodes.failed = false
 	}
-	op.supervision.stopSubtree(n, operatorCause(in.By))
+	is.stopSubtree(n, operatorCause(in.By))
 	return nil
 }
 
@@ -149,81 +139,81 @@ func (sv *supervision) stopNodes(n *node, cause tree.Cause) {
 			return
 		}
 		if x.life.isRestarting() || x.life.Phase == tree.PhaseStopping && x.life.Then == tree.PhasePaused {
-			sv.lives.setPhaseAfterStop(x, tree.PhaseStopped, startOptions{})
+			sv.setPhaseAfterStop(x, tree.PhaseStopped, startOptions{})
 		} else {
-			sv.lives.stopLife(x, tree.PhaseStopped, startOptions{})
+			sv.stopLife(x, tree.PhaseStopped, startOptions{})
 		}
 		sv.journal.recordDecision(x, tree.VerdictStop, cause, newMessage("stops"))
 		stopped = append(stopped, x)
 	})
-	sv.orders.orderStops(stopped)
+	sv.orderStops(stopped)
 }
 
 // onDelete stops the tree for good.
-func (op *operator) onDelete(in tree.Delete) error {
-	op.nodes.failed, op.nodes.deleting = false, true
-	op.lives.stopAllLingering()
-	op.supervision.stopSubtree(op.nodes.root, operatorCause(in.By))
+func (is *inputs) onDelete(in tree.Delete) error {
+	is.nodes.failed, is.nodes.deleting = false, true
+	is.stopAllLingering()
+	is.stopSubtree(is.nodes.root, operatorCause(in.By))
 	return nil
 }
 
 // onRestart restarts one worker (restart_child in OTP), or everything below a supervisor. With in.Group
 // it also restarts the siblings that the strategy names. These restarts do not count.
-func (op *operator) onRestart(in tree.Restart) error {
-	if n := op.nodes.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
-		return op.onStop(tree.Stop{Path: in.Path, By: in.By}) // the spec has no next run for it
+func (is *inputs) onRestart(in tree.Restart) error {
+	if n := is.nodes.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
+		return is.onStop(tree.Stop{Path: in.Path, By: in.By}) // the spec has no next run for it
 	}
-	n, err := op.nodes.findStartable(in.Path)
+	n, err := is.nodes.findStartable(in.Path)
 	if err != nil {
 		return err
 	}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(plainText(in.By))}
-	if workers := op.workersToRestartInTurns(n, in); len(workers) > 0 {
-		op.turns.planRestarts(workers, cause)
+	if workers := is.workersToRestartInTurns(n, in); len(workers) > 0 {
+		is.planRestarts(workers, cause)
 		return nil
 	}
 	switch {
 	case n.life.Phase == tree.PhaseScheduled:
 		return refusalError("job.idle", text(n.path))
 	case n.job.hasRunInProgress() && !n.life.mayHaveProcess():
-		op.jobs.stopRun(n, tree.RunCancelled, cause)
+		is.stopRun(n, tree.RunCancelled, cause)
 	case n.job != nil:
-		op.jobs.restartJob(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
+		is.restartJob(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
 	case n.down != "" || n.isWorker() && !n.life.isActive() && n.life.isSettled():
-		err = op.onStart(tree.Start{Path: in.Path, By: in.By})
+		err = is.onStart(tree.Start{Path: in.Path, By: in.By})
 	case n.isWorker():
-		op.compose.interruptSpared(n)
+		is.compose.interruptSpared(n)
 		if !n.life.isRestarting() { // otherwise it already restarts, and its group waits for it
-			op.lives.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseOperator)})
+			is.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseOperator)})
 		}
-		op.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("restarts"))
+		is.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("restarts"))
 	default:
-		op.supervision.restartSupervisor(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
+		is.restartSupervisor(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
 	}
 	if err == nil && in.Group {
-		op.supervision.restartSiblings(n)
+		is.restartSiblings(n)
 	}
 	return err
 }
 
 // workersToRestartInTurns returns the workers of a rolling restart of n, or nothing if the restart is not a rolling
 // one. A rolling restart leaves out jobs, and workers that are stopped, finished or paused.
-func (op *operator) workersToRestartInTurns(n *node, in tree.Restart) []*node {
-	if in.Group || in.AtOnce || !in.Rolling && !op.takesTurnsByDefault(n) {
+func (is *inputs) workersToRestartInTurns(n *node, in tree.Restart) []*node {
+	if in.Group || in.AtOnce || !in.Rolling && !is.takesTurnsByDefault(n) {
 		return nil
 	}
 	return slices.DeleteFunc(n.workersInSubtree(), func(w *node) bool {
 		isIdle := !w.shouldServe() && w.life.Phase != tree.PhaseFailed && w.life.Kept == nil
-		return w.job != nil || w.isUpdateBlocked() || op.extras.isExtra(w) || isIdle
+		return w.job != nil || w.isUpdateBlocked() || is.extras.isExtra(w) || isIdle
 	})
 }
 
 // takesTurnsByDefault reports whether an operator's restart or move of n handles its workers in turns.
-func (op *operator) takesTurnsByDefault(n *node) bool {
-	if op.oldRulesLackTurns() {
+func (is *inputs) takesTurnsByDefault(n *node) bool {
+	if is.oldRulesLackTurns() {
 		return false
 	}
-	return op.nodes.spec.HasServiceRules() && !n.isWorker() &&
+	return is.nodes.spec.HasServiceRules() && !n.isWorker() &&
 		slices.ContainsFunc(n.workersInSubtree(), func(w *node) bool { return w.instanceParentPath() != "" })
 }
 
@@ -257,8 +247,8 @@ func (t *Tree) Siblings(path string) (paths []string) {
 }
 
 // onMove moves a worker, or every worker below a supervisor, to another node.
-func (op *operator) onMove(in tree.Move) error {
-	n, err := op.nodes.findBelowRunningSupervisors(in.Path)
+func (is *inputs) onMove(in tree.Move) error {
+	n, err := is.nodes.findBelowRunningSupervisors(in.Path)
 	if err != nil {
 		return err
 	}
@@ -269,13 +259,13 @@ func (op *operator) onMove(in tree.Move) error {
 		return refusalError("move.each", text(in.Path))
 	}
 	if n.job != nil {
-		return op.jobs.moveJob(n, in)
+		return is.moveJob(n, in)
 	}
 	all := n.workersInSubtree()
 	if !slices.ContainsFunc(all, func(x *node) bool { return x.canMoveTo(in.To) }) {
 		return refusalError("move.none", text(in.Path))
 	}
-	inTurns := !in.Group && op.takesTurnsByDefault(n)
+	inTurns := !in.Group && is.takesTurnsByDefault(n)
 	var waiting []*node
 	for _, x := range all {
 		switch {
@@ -283,14 +273,14 @@ func (op *operator) onMove(in tree.Move) error {
 		case inTurns && x.life.isServing() && x.effectivePause() == nil:
 			waiting = append(waiting, x)
 		default:
-			op.lives.moveWorker(x, in.To, operatorCause(in.By))
+			is.moveWorker(x, in.To, operatorCause(in.By))
 		}
 	}
 	if len(waiting) > 0 {
-		op.turns.planMoves(waiting, in.To, operatorCause(in.By))
+		is.planMoves(waiting, in.To, operatorCause(in.By))
 	}
 	if in.Group {
-		op.supervision.restartSiblings(n)
+		is.restartSiblings(n)
 	}
 	return nil
 }
@@ -304,15 +294,15 @@ func (n *node) canMoveTo(to string) bool {
 }
 
 // moveWorker moves a worker to a node. "" means any node but its current one.
-func (ls *lives) moveWorker(n *node, to string, cause tree.Cause) {
+func (sv *supervision) moveWorker(n *node, to string, cause tree.Cause) {
 	r := startOptions{reason: "move", only: to}
 	if to == "" { // avoid must not be nil, or startNextLife would keep the target of an earlier Move
 		r.avoid = slices.DeleteFunc([]string{cmp.Or(n.life.Node, n.life.Last)}, func(s string) bool { return s == "" })
 	}
 	if n.life.isRestarting() {
-		ls.setPhaseAfterStop(n, tree.PhasePending, r)
+		sv.setPhaseAfterStop(n, tree.PhasePending, r)
 	} else {
-		ls.startNextLife(n, r)
+		sv.startNextLife(n, r)
 	}
-	ls.journal.recordDecision(n, tree.VerdictMove, cause, newMessage("moves"))
+	sv.journal.recordDecision(n, tree.VerdictMove, cause, newMessage("moves"))
 }

@@ -53,18 +53,6 @@ import (
 // after the loss of a node. A child that an Edit changed starts with its new spec. Children on a node
 // that is being drained leave it. Pauses further below the path remain.
 
-// pauses handles the inputs that pause and resume paths and nodes. A pause is stored in node.pause or life.Bound.
-type pauses struct {
-	*basics
-	hosts        *hostIndex
-	reservations *reservations
-	otherTrees   *otherTrees
-	updates      *updates
-	lives        *lives
-	supervision  *supervision
-	turns        *turns
-}
-
 // resumeCommand returns the command that ends a pause.
 func resumeCommand(p *tree.PauseStatus) string {
 	if p.Node != "" {
@@ -99,25 +87,25 @@ func (n *node) refuseIfPaused() error {
 	return nil
 }
 
-func (pa *pauses) onPause(in tree.Pause) error {
-	n, err := pa.nodes.findInSpec(in.Path)
+func (is *inputs) onPause(in tree.Pause) error {
+	n, err := is.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if err := pa.nodes.validateOperatorChange(in.Why); err != nil {
+	if err := is.nodes.validateOperatorChange(in.Why); err != nil {
 		return err
 	}
 	if n.pause != nil {
 		return refusalError("paused.already", n.pause.Text())
 	}
 	already := n.effectivePause() != nil
-	n.pause = &tree.PauseStatus{Path: n.path, By: in.By, Why: in.Why, Since: pa.at.Time}
+	n.pause = &tree.PauseStatus{Path: n.path, By: in.By, Why: in.Why, Since: is.at.Time}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: n.path, Detail: string(describeRequester(in.By, in.Why))}
-	pa.journal.recordDecision(n, tree.VerdictPause, cause, newMessage("pauses"))
+	is.journal.recordDecision(n, tree.VerdictPause, cause, newMessage("pauses"))
 	n.walk(func(x *node) {
-		pa.changes.markChanged(x)
+		is.changes.markChanged(x)
 		if x.isWorker() && !already {
-			pa.cancelPendingStart(x, cause)
+			is.cancelPendingStart(x, cause)
 		}
 	})
 	return nil
@@ -125,66 +113,66 @@ func (pa *pauses) onPause(in tree.Pause) error {
 
 // cancelPendingStart cancels a start of x that is not under way yet. A start that the node may already
 // have carried out continues.
-func (pa *pauses) cancelPendingStart(x *node, cause tree.Cause) {
+func (is *inputs) cancelPendingStart(x *node, cause tree.Cause) {
 	switch l := x.life; {
 	case l.Kept != nil:
-		pa.lives.setWaitingPhase(x, l)
+		is.setWaitingPhase(x, l)
 		return
 	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting && !l.Released:
-		pa.lives.waitForResume(x, l.Owed)
-	case l.Phase == tree.PhaseStarting && !l.Spawned && l.NotBefore > pa.at.Time:
-		pa.lives.stopLife(x, tree.PhasePaused, startOptions{})
+		is.waitForResume(x, l.Owed)
+	case l.Phase == tree.PhaseStarting && !l.Spawned && l.NotBefore > is.at.Time:
+		is.stopLife(x, tree.PhasePaused, startOptions{})
 	case l.isRestarting():
-		pa.lives.setPhaseAfterStop(x, tree.PhasePaused, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: l.Start})
+		is.setPhaseAfterStop(x, tree.PhasePaused, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: l.Start})
 	default:
 		return
 	}
-	pa.journal.recordDecision(x, tree.VerdictWait, cause, newMessage("suspended"))
+	is.journal.recordDecision(x, tree.VerdictWait, cause, newMessage("suspended"))
 }
 
 // waitForResume makes n, which has no process, wait for the resume. endedInPause says that its last life
 // ended during the pause; its group then restarts with it on resume.
-func (ls *lives) waitForResume(n *node, endedInPause bool) {
-	ls.setIdlePhase(n, tree.PhasePaused)
+func (sv *supervision) waitForResume(n *node, endedInPause bool) {
+	sv.setIdlePhase(n, tree.PhasePaused)
 	l := n.life
 	l.Owed = endedInPause
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // onEndWhilePaused handles the end of a life during a pause, if another life must follow. That life
 // starts on resume, and does not count as a restart. The node may not know of the pause and may restart
 // the child itself, so the delegated restarts are reserved. If restartDue is false, the child has ended
 // for good, and starts again only because it has a new spec.
-func (pa *pauses) onEndWhilePaused(n *node, ev tree.ChildEvent, cause tree.Cause, requested tree.Verdict, restartDue bool) {
+func (is *inputs) onEndWhilePaused(n *node, ev tree.ChildEvent, cause tree.Cause, requested tree.Verdict, restartDue bool) {
 	host := n.life.Node
 	if restartDue && !ev.Ordered {
-		pa.reservations.reserveRestarts(n, host, false)
+		is.reservations.reserveRestarts(n, host, false)
 	}
 	if l := n.life; requested == tree.VerdictMove {
 		l.Avoid = []string{host}
-		pa.lives.setLife(n, l)
+		is.setLife(n, l)
 	}
-	pa.lives.recordWaitForResume(n, host, restartDue, cause, newMessage("ended-on"))
+	is.recordWaitForResume(n, host, restartDue, cause, newMessage("ended-on"))
 }
 
 // recordWaitForResume makes n, whose life is over, wait for the resume, and records why.
-func (ls *lives) recordWaitForResume(n *node, host string, endedInPause bool, cause tree.Cause, what text) {
-	ls.waitForResume(n, endedInPause)
-	ls.journal.recordDecisionOn(n, host, tree.VerdictWait, cause, newMessage("awaits-resume", what, n.effectivePause().Text()))
+func (sv *supervision) recordWaitForResume(n *node, host string, endedInPause bool, cause tree.Cause, what text) {
+	sv.waitForResume(n, endedInPause)
+	sv.journal.recordDecisionOn(n, host, tree.VerdictWait, cause, newMessage("awaits-resume", what, n.effectivePause().Text()))
 }
 
 // onLostWhilePaused handles a paused life that was lost with its node or its lease.
 func (sv *supervision) onLostWhilePaused(n *node, cause tree.Cause) {
 	if n.job != nil {
-		sv.jobs.onRunLost(n, cause)
+		sv.onRunLost(n, cause)
 		return
 	}
 	host, owed := n.life.Node, n.spec.RestartType != tree.Temporary
 	if owed || sv.updates.hasPostponedSpec(n) {
-		sv.lives.recordWaitForResume(n, host, owed, cause, newMessage("lost"))
+		sv.recordWaitForResume(n, host, owed, cause, newMessage("lost"))
 		return
 	}
-	sv.lives.setIdlePhase(n, tree.PhaseFailed)
+	sv.setIdlePhase(n, tree.PhaseFailed)
 	sv.journal.recordDecisionOn(n, host, tree.VerdictFail, cause, newMessage("lost.temporary"))
 }
 
@@ -193,14 +181,14 @@ func (sv *supervision) onLostWhilePaused(n *node, cause tree.Cause) {
 func (sv *supervision) postponeStart(n *node, cause tree.Cause) {
 	switch l := n.life; {
 	case n.job != nil:
-		sv.jobs.startJob(n, cause)
+		sv.startJob(n, cause)
 		return
 	case l.Phase == tree.PhasePaused, l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused:
 		return
 	case l.Phase == tree.PhaseStopping:
-		sv.lives.stopLife(n, tree.PhasePaused, startOptions{})
+		sv.stopLife(n, tree.PhasePaused, startOptions{})
 	default:
-		sv.lives.waitForResume(n, false)
+		sv.waitForResume(n, false)
 	}
 	sv.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("postponed", n.effectivePause().Text()))
 }
@@ -224,20 +212,20 @@ func (sv *supervision) skipPausedInRestart(y *node, parentRestarts bool, cause t
 			sv.skipPausedInRestart(c, true, cause)
 		}
 	}
-	sv.lives.joinStopsToBatch(y)
+	sv.joinStopsToBatch(y)
 }
 
 // keepSpecUntilResume lets a paused child that an Edit changed keep its previous spec until the resume.
 // A child without a process gets the new spec at once, and starts on resume even if it had ended for
 // good.
-func (ed *editor) keepSpecUntilResume(n *node, was former, cause tree.Cause) {
+func (ur *updater) keepSpecUntilResume(n *node, was former, cause tree.Cause) {
 	if !n.life.isActive() {
-		ed.supervision.postponeStart(n, cause)
+		ur.postponeStart(n, cause)
 		return
 	}
 	n.keepPreviousSpec(was)
 	n.watch = nil // if it was being updated by a rollout, it needs another update
-	ed.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("keeps.paused", n.effectivePause().Text()))
+	ur.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("keeps.paused", n.effectivePause().Text()))
 }
 
 // hasPostponedSpec reports whether n still has its previous spec because of a pause.
@@ -257,12 +245,12 @@ func (up *updates) applyPostponedSpec(n *node) (changed, fits bool) {
 	return true, fits
 }
 
-func (pa *pauses) onResume(in tree.Resume) error {
-	n, err := pa.nodes.findInSpec(in.Path)
+func (is *inputs) onResume(in tree.Resume) error {
+	n, err := is.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if err := pa.nodes.validateOperatorChange(in.Why); err != nil {
+	if err := is.nodes.validateOperatorChange(in.Why); err != nil {
 		return err
 	}
 	p := n.effectivePause()
@@ -274,9 +262,9 @@ func (pa *pauses) onResume(in tree.Resume) error {
 	}
 	n.pause = nil
 	cause := tree.Cause{Kind: tree.CauseResume, Path: n.path, Detail: string(describeRequester(in.By, in.Why))}
-	pa.journal.recordDecision(n, tree.VerdictResume, cause, n.describeResume(pa.at.Time, p))
-	n.walk(func(x *node) { pa.changes.markChanged(x) })
-	pa.resumeWorkers(n.workersInSubtree(), cause, in.Draining)
+	is.journal.recordDecision(n, tree.VerdictResume, cause, n.describeResume(is.at.Time, p))
+	n.walk(func(x *node) { is.changes.markChanged(x) })
+	is.resumeWorkers(n.workersInSubtree(), cause, in.Draining)
 	return nil
 }
 
@@ -296,7 +284,7 @@ func (n *node) describeResume(now time.Duration, was *tree.PauseStatus) text {
 
 // resumption is the state of a Resume while it is being carried out.
 type resumption struct {
-	*pauses
+	*inputs
 	cause    tree.Cause
 	resumed  map[*node]bool // workers to which no pause applies any more
 	draining []string
@@ -304,13 +292,13 @@ type resumption struct {
 
 // resumeWorkers starts the workers that waited for the end of a pause, unless another pause applies to
 // them.
-func (pa *pauses) resumeWorkers(workers []*node, cause tree.Cause, draining []string) {
-	w := resumption{pauses: pa, cause: cause, resumed: make(map[*node]bool), draining: draining}
+func (is *inputs) resumeWorkers(workers []*node, cause tree.Cause, draining []string) {
+	w := resumption{inputs: is, cause: cause, resumed: make(map[*node]bool), draining: draining}
 	workers = slices.DeleteFunc(workers, func(n *node) bool { return n.effectivePause() != nil })
 	for _, n := range workers {
 		w.resumed[n] = true
 		if n.life.isActive() {
-			pa.otherTrees.markStarted() // otherwise restartWithDependency would skip the tree again
+			is.otherTrees.markStarted() // otherwise restartWithDependency would skip the tree again
 		}
 	}
 	w.startWorkers(workers)
@@ -325,10 +313,10 @@ func (w *resumption) startWorkers(workers []*node) {
 		changed, fits := w.updates.applyPostponedSpec(n)
 		switch l := n.life; {
 		case changed:
-			w.lives.startNextLife(n, startOptions{stay: fits, reason: string(tree.CauseUpdate)})
+			w.startNextLife(n, startOptions{stay: fits, reason: string(tree.CauseUpdate)})
 			w.journal.recordDecision(n, tree.VerdictRestart, w.cause, newMessage("changed.paused"))
 		case l.Kept != nil:
-			w.lives.setWaitingPhase(n, l)
+			w.setWaitingPhase(n, l)
 		case l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused:
 			ending = append(ending, n)
 		case l.Phase == tree.PhasePaused && l.Owed:
@@ -340,7 +328,7 @@ func (w *resumption) startWorkers(workers []*node) {
 	w.restartGroups(owed)
 	for _, n := range ending {
 		if l := n.life; l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused { // no group has restarted it
-			w.lives.setPhaseAfterStop(n, tree.PhasePending, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
+			w.setPhaseAfterStop(n, tree.PhasePending, startOptions{stay: l.Stay, only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
 			w.journal.recordDecision(n, tree.VerdictStart, w.cause, newMessage("starts.resumed"))
 		}
 	}
@@ -359,16 +347,16 @@ func (w *resumption) applyPostponedShutdown(n *node) {
 	}
 	l := n.life
 	l.Unheeded = false
-	w.lives.setLife(n, l)
+	w.setLife(n, l)
 	if n.parent.down == "" && n.triggersAutoShutdown() {
-		w.supervision.shutDownParent(n, w.cause, newMessage("ended.paused"))
+		w.shutDownParent(n, w.cause, newMessage("ended.paused"))
 	}
 }
 
 // startPaused starts a child that waits for the resume, unless its group has already restarted it.
 func (w *resumption) startPaused(n *node) {
 	if l := n.life; l.Phase == tree.PhasePaused {
-		w.lives.startNextLife(n, startOptions{only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
+		w.startNextLife(n, startOptions{only: l.Only, avoid: l.Avoid, reason: string(tree.CauseResume)})
 		w.journal.recordDecision(n, tree.VerdictStart, w.cause, newMessage("starts.resumed"))
 	}
 }
@@ -392,7 +380,7 @@ func (w *resumption) restartGroups(endedInPause []*node) {
 			case among[y]:
 				w.startPaused(y)
 			case !w.isRenewedInThisStep(y):
-				w.supervision.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
+				w.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
 			}
 		}
 	}
@@ -404,16 +392,16 @@ func (w *resumption) moveOffDrainingNode(host string) {
 	var leaving []*node
 	for _, n := range w.hosts.workersOnHost(host) {
 		switch l := n.life; {
-		case !w.resumed[n], w.turns.waitsForEvict(n, false):
+		case !w.resumed[n], w.waitsForEvict(n, false):
 		case l.Phase == tree.PhaseStopping:
 			l.Stay = false
-			w.lives.setLife(n, l)
+			w.setLife(n, l)
 		case w.isRenewedInThisStep(n):
-			w.lives.startNextLife(n, r)
+			w.startNextLife(n, r)
 		default:
 			leaving = append(leaving, n)
 		}
 	}
 	cause := tree.Cause{Kind: tree.CauseDrain, Path: host, Detail: string(newMessage("draining"))}
-	w.turns.planDrain(leaving, cause)
+	w.planDrain(leaving, cause)
 }

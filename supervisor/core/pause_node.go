@@ -17,38 +17,38 @@ import (
 
 // onPauseNode pauses all lives that would continue on the node, and binds them to it. It leaves out
 // lives that are on their way to another node, were stopped, or have ended for good.
-func (pa *pauses) onPauseNode(in tree.PauseNode) error {
+func (is *inputs) onPauseNode(in tree.PauseNode) error {
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Node, Detail: string(describeRequester(in.By, in.Why))}
-	p := &tree.PauseStatus{Node: in.Node, By: in.By, Why: in.Why, Since: pa.at.Time}
-	for _, n := range pa.hosts.workersOnHost(in.Node) {
+	p := &tree.PauseStatus{Node: in.Node, By: in.By, Why: in.Why, Since: is.at.Time}
+	for _, n := range is.hosts.workersOnHost(in.Node) {
 		l := n.life
 		if n.parent == nil || l.Phase == tree.PhaseStopping && !l.Stay {
 			continue
 		}
 		already := n.effectivePause() != nil
 		l.Bound = p
-		pa.lives.setLife(n, l)
-		pa.journal.recordDecision(n, tree.VerdictPause, cause, newMessage("stays.paused"))
+		is.setLife(n, l)
+		is.journal.recordDecision(n, tree.VerdictPause, cause, newMessage("stays.paused"))
 		if !already {
-			pa.cancelPendingStart(n, cause)
+			is.cancelPendingStart(n, cause)
 		}
 	}
 	return nil
 }
 
-func (pa *pauses) onResumeNode(in tree.ResumeNode) error {
+func (is *inputs) onResumeNode(in tree.ResumeNode) error {
 	cause := tree.Cause{Kind: tree.CauseResume, Path: in.Node, Detail: string(message.Asked(text(in.By), text(in.Why)))}
 	var freed []*node
-	for _, n := range pa.nodes.root.workersInSubtree() {
+	for _, n := range is.nodes.root.workersInSubtree() {
 		if l := n.life; l.Bound != nil && l.Bound.Node == in.Node {
 			l.Bound = nil
-			pa.lives.setLife(n, l)
+			is.setLife(n, l)
 			if !l.Unheeded { // otherwise it has ended
-				pa.journal.recordDecision(n, tree.VerdictResume, cause, newMessage("resumes.node"))
+				is.journal.recordDecision(n, tree.VerdictResume, cause, newMessage("resumes.node"))
 			}
 			freed = append(freed, n)
 		}
 	}
-	pa.resumeWorkers(freed, cause, in.Draining)
+	is.resumeWorkers(freed, cause, in.Draining)
 	return nil
 }

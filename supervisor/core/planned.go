@@ -18,9 +18,7 @@ import (
 
 // plans keeps the planned restarts and moves. Those of a worker are in its restartState.
 type plans struct {
-	*basics
-	hosts   *hostIndex
-	retries *retries
+	*bookkeeping
 
 	planned map[*node]bool // the workers that have a plan; derived
 }
@@ -127,35 +125,35 @@ func (n *node) waitsForUntriedChange() bool {
 }
 
 // planRestarts plans a restart of the workers, and begins those whose turn it is.
-func (tn *turns) planRestarts(workers []*node, cause tree.Cause) {
+func (ur *updater) planRestarts(workers []*node, cause tree.Cause) {
 	for _, n := range workers {
-		tn.plans.setPlannedRestart(n, &plannedRestart{Cause: cause, Epoch: n.life.Epoch, Since: tn.at.Time})
-		if tn.trials.restartsWithoutTrial(n) {
-			tn.beginRestart(n)
-			tn.plans.setPlannedRestart(n, nil)
+		ur.plans.setPlannedRestart(n, &plannedRestart{Cause: cause, Epoch: n.life.Epoch, Since: ur.at.Time})
+		if ur.restartsWithoutTrial(n) {
+			ur.beginRestart(n)
+			ur.plans.setPlannedRestart(n, nil)
 		}
 	}
-	tn.takeTurns()
+	ur.takeTurns()
 	for _, n := range workers {
 		if n.plannedRestart() != nil && !n.hasBegunRestart() {
-			tn.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.restart"))
+			ur.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.restart"))
 		}
 	}
 }
 
 // planMoves plans a move of the workers, and begins those whose turn it is. to is a node, or empty for any other node.
-func (tn *turns) planMoves(workers []*node, to string, cause tree.Cause) {
-	if tn.oldRulesLackTurns() {
-		tn.supervision.moveAllAtOnce(workers, cause)
+func (ur *updater) planMoves(workers []*node, to string, cause tree.Cause) {
+	if ur.oldRulesLackTurns() {
+		ur.moveAllAtOnce(workers, cause)
 		return
 	}
 	for _, n := range workers {
-		tn.plans.setPlannedMove(n, &plannedMove{Cause: cause, From: n.life.Node, To: to, Since: tn.at.Time})
+		ur.plans.setPlannedMove(n, &plannedMove{Cause: cause, From: n.life.Node, To: to, Since: ur.at.Time})
 	}
-	tn.takeTurns()
+	ur.takeTurns()
 	for _, n := range workers {
 		if n.waitsToMove() {
-			tn.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.move"))
+			ur.journal.recordDecision(n, tree.VerdictWait, cause, newMessage("planned.move"))
 		}
 	}
 }
@@ -182,29 +180,29 @@ func (env *stepEnv) findUnheardInGroup(n *node) *node {
 }
 
 // beginRestart restarts n without its siblings. The restart does not count.
-func (tn *turns) beginRestart(n *node) {
+func (ur *updater) beginRestart(n *node) {
 	cause, what := n.plannedRestart().Cause, "restarts"
 	if cause.Kind == tree.CauseFiles {
 		what = "changed.files"
 	}
-	tn.lives.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
-	tn.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage(what))
+	ur.startNextLife(n, startOptions{stay: true, reason: string(cause.Kind)})
+	ur.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage(what))
 }
 
 // beginMoves moves the workers. Each supervisor applies its strategy once to those that must leave their node.
-func (tn *turns) beginMoves(workers []*node) {
+func (ur *updater) beginMoves(workers []*node) {
 	var causes []tree.Cause
 	displaced := make(map[tree.Cause][]*node)
 	slices.SortFunc(workers, compareStartOrder)
 	for _, n := range workers {
 		m := *n.plannedMove()
-		m.Begun, m.Since = true, tn.at.Time
-		tn.plans.setPlannedMove(n, &m)
+		m.Begun, m.Since = true, ur.at.Time
+		ur.plans.setPlannedMove(n, &m)
 		if !n.isInterchangeable() { // no other worker waits for it
-			tn.plans.setPlannedMove(n, nil)
+			ur.plans.setPlannedMove(n, nil)
 		}
 		if movesAlone(m.Cause.Kind) {
-			tn.lives.moveWorker(n, m.To, m.Cause)
+			ur.moveWorker(n, m.To, m.Cause)
 			continue
 		}
 		if displaced[m.Cause] == nil {
@@ -213,7 +211,7 @@ func (tn *turns) beginMoves(workers []*node) {
 		displaced[m.Cause] = append(displaced[m.Cause], n)
 	}
 	for _, cause := range causes {
-		tn.supervision.restartDisplaced(displaced[cause], startOptions{reason: string(cause.Kind)}, cause)
+		ur.restartDisplaced(displaced[cause], startOptions{reason: string(cause.Kind)}, cause)
 	}
 }
 
@@ -232,7 +230,7 @@ func (p *schedule) finishPlanned() {
 		case l.Kept != nil && !n.hasBegunRestart(): // its process would otherwise miss the restart
 		case !n.shouldServe() && (l.Phase != tree.PhaseFailed || n.hasDownAncestor()):
 			p.add(func() { p.plans.setPlannedRestart(n, nil) })
-		case !n.hasBegunRestart(), p.isUnheard(n), p.trials.isHeldUpByMemory(n):
+		case !n.hasBegunRestart(), p.isUnheard(n), p.isHeldUpByMemory(n):
 		case l.isServing():
 			if p.hasReached(n.minReadyAt(policy)) {
 				p.add(func() { p.plans.setPlannedRestart(n, nil) })

@@ -18,29 +18,29 @@ import "github.com/selfware/selfware/tree"
 // worth trying.
 
 // onNodeCannotStart makes n wait for a new placement, since its node cannot start it.
-func (es *events) onNodeCannotStart(n *node, ev tree.ChildEvent) {
+func (is *inputs) onNodeCannotStart(n *node, ev tree.ChildEvent) {
 	l := n.life
 	host, cause := l.Node, tree.Cause{Kind: tree.CauseNodes, Path: l.Node, Detail: string(describeEnd(ev))}
 	l.Phase, l.Node = tree.PhasePending, "" // Last still names the node where n really ran
-	es.lives.setLife(n, l)
+	is.setLife(n, l)
 	if n.effectivePause() != nil {
-		es.lives.recordWaitForResume(n, host, false, cause, newMessage("ended-on"))
+		is.recordWaitForResume(n, host, false, cause, newMessage("ended-on"))
 		return
 	}
-	es.lives.startNextLife(n, startOptions{reason: l.Start})
+	is.startNextLife(n, startOptions{reason: l.Start})
 	verdict, what := tree.VerdictMove, "unfit"
 	if n.home != "" {
 		verdict, what = tree.VerdictWait, "unfit.waits"
 	}
-	es.journal.recordDecisionOn(n, host, verdict, cause, newMessage(what))
+	is.journal.recordDecisionOn(n, host, verdict, cause, newMessage(what))
 }
 
 // onNoNodeCanStart handles a failed start that would fail on every other node too.
-func (es *events) onNoNodeCanStart(in tree.Nowhere) error {
-	es.nowhere = &in
-	defer func() { es.nowhere = nil }()
+func (is *inputs) onNoNodeCanStart(in tree.Nowhere) error {
+	is.nowhere = &in
+	defer func() { is.nowhere = nil }()
 	in.Unfit = false
-	return es.onEvent(in.ChildEvent, true)
+	return is.onEvent(in.ChildEvent, true)
 }
 
 // Asks returns the placement request that a worker would make if it needed a node now. It returns false

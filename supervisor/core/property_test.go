@@ -165,7 +165,7 @@ func (w *walk) checkLeft(before map[tree.Ref]string, in tree.Input, ds []tree.De
 		if !lost && w.tree.nodes.nodeWithLife(path).effectivePause() != nil {
 			continue // a drain moves nothing that is paused
 		}
-		if n := w.tree.nodes.nodeWithLife(path); !lost && w.level >= admissionLevel && (n.waitsToMove() || w.tree.turns.waitsForEvict(n, false)) {
+		if n := w.tree.nodes.nodeWithLife(path); !lost && w.level >= admissionLevel && (n.waitsToMove() || w.tree.waitsForEvict(n, false)) {
 			continue // until its turn
 		}
 		if leaves := l.Phase == tree.PhaseStopping && !(l.Then == tree.PhasePending && l.Stay); lost || !leaves {
@@ -338,7 +338,7 @@ func (w *walk) heal() {
 		l := &n.life
 		switch {
 		case !n.isWorker():
-		case (n.hasHeldStart() || w.tree.waits.holdsBackMigration(n)) && w.tree.updates.rollout.isActive() && !w.tree.updates.rollout.isProgressing(): // until an operator resumes it
+		case (n.hasHeldStart() || w.tree.holdsBackMigration(n)) && w.tree.updates.rollout.isActive() && !w.tree.updates.rollout.isProgressing(): // until an operator resumes it
 		case !l.isSettled():
 			w.Fatalf("%s is left %s (P5)", path, l.Phase)
 		case l.isStoppedByOperator() || n.parent.down != "":

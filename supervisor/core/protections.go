@@ -15,7 +15,7 @@ import (
 // KeepProtections returns the spec that a rollback to old applies, and describes each setting that it takes from the current
 // spec. It returns an error if the rollback would still open a restricted URL, or if it has nothing left to change.
 func (t *Tree) KeepProtections(old tree.Spec) (_ tree.Spec, kept []string, _ error) {
-	return t.updater.keepProtections(old)
+	return t.keepProtections(old)
 }
 
 func (ur *updater) keepProtections(old tree.Spec) (_ tree.Spec, kept []string, _ error) {

@@ -51,13 +51,13 @@ func (l *life) servingSince() time.Duration {
 }
 
 // onReadiness records that the running worker n is not ready, or is ready again if notReady is empty.
-func (ls *lives) onReadiness(n *node, notReady string) error {
+func (sv *supervision) onReadiness(n *node, notReady string) error {
 	l := n.life
 	if l.isServing() == (notReady == "") {
 		return tree.ErrStale
 	}
-	l.Readiness = &readiness{NotReady: notReady, Since: ls.at.Time}
-	ls.setLife(n, l)
+	l.Readiness = &readiness{NotReady: notReady, Since: sv.at.Time}
+	sv.setLife(n, l)
 	return nil
 }
 

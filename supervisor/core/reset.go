@@ -10,12 +10,12 @@ import (
 
 // onReset empties the restart windows at and below a path. It does not change loans and tallies;
 // disconnected.go explains why no restart limit is exceeded.
-func (op *operator) onReset(in tree.Reset) error {
-	n, err := op.nodes.findInSpec(in.Path)
+func (is *inputs) onReset(in tree.Reset) error {
+	n, err := is.nodes.findInSpec(in.Path)
 	if err != nil {
 		return err
 	}
-	if err := op.nodes.validateOperatorChange(in.Why); err != nil {
+	if err := is.nodes.validateOperatorChange(in.Why); err != nil {
 		return err
 	}
 	cause := tree.Cause{Kind: tree.CauseOperator, Path: in.Path, Detail: string(describeRequester(in.By, in.Why))}
@@ -24,17 +24,17 @@ func (op *operator) onReset(in tree.Reset) error {
 		if x.parent == nil {
 			return
 		}
-		if b := x.budgetNow(op.at.Time); b.Used > 0 || x.life.Crashes > 0 {
+		if b := x.budgetNow(is.at.Time); b.Used > 0 || x.life.Crashes > 0 {
 			spent[x] = b
 		}
 	})
-	n.walk(op.resetRestartCounts)
+	n.walk(is.resetRestartCounts)
 	if _, told := spent[n]; !told {
-		spent[n] = n.budgetNow(op.at.Time)
+		spent[n] = n.budgetNow(is.at.Time)
 	}
 	for _, x := range slices.SortedFunc(maps.Keys(spent), compareStartOrder) {
-		op.journal.storeDecision(x, tree.Decision{
-			Stamp: op.at, Path: x.path, Verdict: tree.VerdictReset, Epoch: x.life.Epoch, Node: x.life.Node,
+		is.journal.storeDecision(x, tree.Decision{
+			Stamp: is.at, Path: x.path, Verdict: tree.VerdictReset, Epoch: x.life.Epoch, Node: x.life.Node,
 			Cause: cause, Before: spent[x], After: x.restartBudget(), Sentence: string(x.describeReset(x == n)),
 		})
 	}
@@ -57,10 +57,10 @@ func (x *node) budgetNow(now time.Duration) tree.Budget {
 
 // resetRestartCounts empties the window that x's restarts are added to, and x's count of crashes in a
 // row.
-func (op *operator) resetRestartCounts(x *node) {
-	op.changes.markChanged(x)
-	if !op.retries.waitsForRetry(x) {
-		op.retries.setRetry(x, nil)
+func (is *inputs) resetRestartCounts(x *node) {
+	is.changes.markChanged(x)
+	if !is.retries.waitsForRetry(x) {
+		is.retries.setRetry(x, nil)
 	}
 	if x.parent == nil {
 		return
@@ -68,7 +68,7 @@ func (op *operator) resetRestartCounts(x *node) {
 	*x.mutableWindow() = nil
 	if l := x.life; l.Crashes > 0 {
 		l.Crashes = 0
-		op.lives.setLife(x, l)
+		is.setLife(x, l)
 	}
 }
 

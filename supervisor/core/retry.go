@@ -201,7 +201,7 @@ func (sv *supervision) onRetry(in tree.Retry) error {
 	}
 	r := startOptions{stay: true, reason: string(tree.CauseRetry)}
 	if n.isWorker() {
-		sv.lives.startNextLife(n, r)
+		sv.startNextLife(n, r)
 		sv.journal.recordDecision(n, tree.VerdictStart, cause, newMessage("starts"))
 	} else {
 		sv.restartSupervisor(n, r, cause)

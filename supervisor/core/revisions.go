@@ -74,14 +74,14 @@ func (n *node) joinWaitingInstances() {
 }
 
 // continuesRollout reports whether next still asks for a change that the active rollout has not finished.
-func (tr *trials) continuesRollout(next tree.Spec) bool {
-	outline := tr.pools.currentShape().Outline(next)
+func (dp *deploys) continuesRollout(next tree.Spec) bool {
+	outline := dp.pools.currentShape().Outline(next)
 	seen := make(map[string]bool)
-	for _, w := range tr.updates.groups {
+	for _, w := range dp.updates.groups {
 		for _, workers := range [][]*node{w.waiting, w.updating} {
 			for _, n := range workers {
 				path := n.pathInSpec()
-				if !seen[path] && tr.hasSameWorker(outline, path, cmp.Or(tr.pools.specAfterUpdate(n), n.spec)) {
+				if !seen[path] && dp.hasSameWorker(outline, path, cmp.Or(dp.pools.specAfterUpdate(n), n.spec)) {
 					return true
 				}
 				seen[path] = true

@@ -283,7 +283,7 @@ func (ur *updater) rolloutGroupIfUpdating(n *node) *rolloutGroup {
 		return nil
 	}
 	ur.updates.endTrialIfPassed(n, w.policy)
-	if !ur.trials.canFailTrial(n) {
+	if !ur.canFailTrial(n) {
 		return nil
 	}
 	return w
@@ -295,7 +295,7 @@ func (ur *updater) onTrialFailed(n *node, w *rolloutGroup, cause tree.Cause, las
 		ur.revertAlone(n, cause)
 		return true
 	}
-	if !ur.trials.isFailureExcused(n) {
+	if !ur.isFailureExcused(n) {
 		return ur.onUpdateFailed(n, w, cause, lastOutput)
 	}
 	ur.leaveBehind(n, newMessage("left.failed", text(cause.Detail)))
@@ -312,7 +312,7 @@ func (ur *updater) onUpdateFailed(n *node, w *rolloutGroup, cause tree.Cause, la
 	}
 	reverts := w.policy.AutoRevert
 	if ur.oldRulesHaltForLateCrash(w) {
-		reverts, cause.Detail = false, string(ur.trials.blameVolumeByOldRules(text(cause.Detail)))
+		reverts, cause.Detail = false, string(ur.blameVolumeByOldRules(text(cause.Detail)))
 		why = newMessage("spoilt", text(n.path), text(cause.Detail))
 	}
 	if lastOutput != "" {
@@ -333,7 +333,7 @@ func (ur *updater) revertRollout(n *node, cause tree.Cause, why text) bool {
 		ur.updates.haltRollout(cause, newMessage("halted.stuck", why, newMessage("secrets.gone")))
 		return false
 	}
-	if ur.compose.isCorrecting() && cause.Kind != tree.CauseOperator && !ur.trials.isCorrectionWorthRollback(n) {
+	if ur.compose.isCorrecting() && cause.Kind != tree.CauseOperator && !ur.isCorrectionWorthRollback(n) {
 		ur.haltCorrection(cause, why)
 		return false
 	}
@@ -345,7 +345,7 @@ func (ur *updater) revertRollout(n *node, cause tree.Cause, why text) bool {
 	}
 	base.After = ur.nodes.spec.After // After is not reverted: other trees may have come after this one since
 	sh := ur.pools.shapeForSpec(&base)
-	if err := ur.editor.validateEdit(base, sh); err != nil {
+	if err := ur.validateEdit(base, sh); err != nil {
 		ur.updates.haltRollout(cause, newMessage("halted.stuck", why, message.Of(err)))
 		return false
 	}
@@ -366,7 +366,7 @@ func (ur *updater) revertRollout(n *node, cause tree.Cause, why text) bool {
 		by = cause.Detail
 	}
 	next := &rollout{Phase: tree.RolloutReverting, By: r.By, Why: ur.textToStore(why), Policies: r.Policies, Stopped: r.Stopped}
-	ur.trials.recordFailing(next, &base)
+	ur.recordFailing(next, &base)
 	ur.forgetExtrasBeforeRevert()
 	restored := ur.revisions.restoredRevision(r.BaseRevision)
 	ur.saveVersionForRevert(&base, by, cause)

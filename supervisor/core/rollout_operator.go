@@ -19,8 +19,8 @@ func (t *Tree) Rollout() (tree.RolloutStatus, bool) {
 			s.Trying = append(s.Trying, n.path)
 		}
 	}
-	s.Next, _ = t.updater.nextRolloutCheck()
-	t.waits.addMigrationWait(&s)
+	s.Next, _ = t.nextRolloutCheck()
+	t.addMigrationWait(&s)
 	return s, true
 }
 

@@ -9,28 +9,6 @@ import (
 
 // This file starts a rollout, and takes it from one worker to the next. rollout.go has the rules.
 
-// updater handles the inputs that change the spec, the secrets or the instances, and drives the rollout that follows.
-type updater struct {
-	*basics
-	reservations *reservations
-	plans        *plans
-	revisions    *revisions
-	otherTrees   *otherTrees
-	startOrder   *startOrder
-	extras       *extraInstances
-	updates      *updates
-	compose      *composeProject
-	pools        *pools
-	waits        *deployWaits
-	trials       *trials
-	lives        *lives
-	editor       *editor
-	turns        turnTaker
-}
-
-// turnTaker is how updater calls turns, which in turn makes updater update the workers that it has chosen.
-type turnTaker interface{ takeTurns() }
-
 // waitsForRollout reports whether a changed child must wait for its turn in the rollout. A child that is
 // already being updated does not wait, so that no other child is down at the same time. Nor does a child whose
 // start is held, which has no run to keep.
@@ -58,7 +36,7 @@ func (ur *updater) startRollout(cause tree.Cause, wasFailed bool) {
 	switch {
 	case len(ur.updates.groups) > 0 && r.Phase == tree.RolloutHalted:
 		ur.journal.recordDecision(ur.nodes.root, tree.VerdictUpdate, cause, newMessage("update.still", numberText(r.Total-r.Done)))
-	case ur.compose.hasUpdatesLeft(), ur.waits.findAwaitedMigration() != nil:
+	case ur.compose.hasUpdatesLeft(), ur.findAwaitedMigration() != nil:
 		if r.Phase == tree.RolloutUpdating && r.Total > 0 {
 			ur.journal.recordDecision(ur.nodes.root, tree.VerdictUpdate, cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
 		}
@@ -109,29 +87,29 @@ func (so *startOrder) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
 
 // nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It
 // returns false if the passing of time alone changes nothing.
-func (tr *trials) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, bool) {
+func (dp *deploys) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, bool) {
 	switch {
 	case n.isUpdateBlocked():
 		return 0, false
-	case tr.updates.needsNoTrial(n), tr.isExcusedFromRollback(n), n.watch.Failed != "" && tr.canFailTrial(n):
+	case dp.updates.needsNoTrial(n), dp.isExcusedFromRollback(n), n.watch.Failed != "" && dp.canFailTrial(n):
 		return 0, true
-	case tr.isUnheard(n): // silence neither passes nor fails a trial
+	case dp.isUnheard(n): // silence neither passes nor fails a trial
 		return 0, false
-	case tr.startOrder.servesOnTrial(n) && tr.updates.awaitsAnswers(n, p) && !n.watch.OutlastsHalt:
+	case dp.startOrder.servesOnTrial(n) && dp.updates.awaitsAnswers(n, p) && !n.watch.OutlastsHalt:
 		return n.answerDeadline(p), true
-	case tr.startOrder.servesOnTrial(n):
+	case dp.startOrder.servesOnTrial(n):
 		return n.minReadyAt(p), true
-	case tr.compose.isCorrectionPending() && tr.compose.isHeldUpByMigration(n), tr.isHeldUpByMemory(n):
+	case dp.compose.isCorrectionPending() && dp.compose.isHeldUpByMigration(n), dp.isHeldUpByMemory(n):
 		return 0, false
 	}
-	return n.watch.Since + p.Deadline, tr.canFailTrial(n) && !tr.otherTrees.isBlockedByOtherTrees(n) && !tr.waits.isHeldBySibling(n)
+	return n.watch.Since + p.Deadline, dp.canFailTrial(n) && !dp.otherTrees.isBlockedByOtherTrees(n) && !dp.isHeldBySibling(n)
 }
 
 // NextAt returns the cluster time at which the leader must propose an Advance. ok is false if no Advance
 // is needed.
 func (t *Tree) NextAt() (at time.Duration, ok bool) {
-	at, ok = t.updater.nextRolloutCheck()
-	if turn, due := t.turns.nextTurnAt(); due && (!ok || turn < at) {
+	at, ok = t.nextRolloutCheck()
+	if turn, due := t.nextTurnAt(); due && (!ok || turn < at) {
 		at, ok = turn, true
 	}
 	if expiry, due := t.reservations.nextReservationExpiry(); due && (!ok || expiry < at) {
@@ -150,7 +128,7 @@ func (ur *updater) nextRolloutCheck() (at time.Duration, ok bool) {
 		return 0, false
 	}
 	if !r.isProgressing() {
-		return ur.trials.nextCheckDuringHalt()
+		return ur.nextCheckDuringHalt()
 	}
 	at, ok = r.stallDeadline()
 	if wait := r.Migration; wait.Until != 0 && !wait.IsOverdue && (!ok || wait.Until < at) {
@@ -163,7 +141,7 @@ func (ur *updater) nextRolloutCheck() (at time.Duration, ok bool) {
 			return 0, true
 		}
 		for _, n := range w.updating {
-			if d, due := ur.trials.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
+			if d, due := ur.nextUpdateCheck(n, w.policy); due && (!ok || d < at) {
 				at, ok = d, true
 			}
 		}
@@ -178,11 +156,11 @@ func (t *Tree) onRolloutAdvance() error {
 		return tree.ErrStale
 	}
 	t.reservations.expireReservations()
-	t.orders.updateClientWaits()
+	t.updateClientWaits()
 	if at, ok := t.NextAt(); !ok || at > t.at.Time {
 		return nil
 	}
-	t.updater.failOrAdvanceRollout()
+	t.failOrAdvanceRollout()
 	return nil
 }
 
@@ -191,7 +169,7 @@ func (ur *updater) failOrAdvanceRollout() {
 	if ur.endOverdueMigrationWait() {
 		return
 	}
-	if n, w, cause := ur.trials.findFailedUpdate(); n != nil {
+	if n, w, cause := ur.findFailedUpdate(); n != nil {
 		if !ur.keepCorrectionPending(n) {
 			ur.onTrialFailed(n, w, cause, "")
 		}
@@ -204,16 +182,16 @@ func (ur *updater) failOrAdvanceRollout() {
 
 // findFailedUpdate returns the first child that has missed its Deadline, or that its node restarted
 // while disconnected. It returns nil if there is none.
-func (tr *trials) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
-	for _, w := range tr.updates.groups {
+func (dp *deploys) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
+	for _, w := range dp.updates.groups {
 		for _, n := range w.updating {
-			at, due := tr.nextUpdateCheck(n, w.policy)
-			if !tr.canFailTrial(n) || !due || at > tr.at.Time || tr.updates.needsNoTrial(n) || tr.isExcusedFromRollback(n) {
+			at, due := dp.nextUpdateCheck(n, w.policy)
+			if !dp.canFailTrial(n) || !due || at > dp.at.Time || dp.updates.needsNoTrial(n) || dp.isExcusedFromRollback(n) {
 				continue
 			}
 			c := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: n.watch.Failed}
-			if c.Detail == "" && !tr.startOrder.servesOnTrial(n) {
-				c.Detail = string(tr.updates.describeMissedDeadline(n, w.policy))
+			if c.Detail == "" && !dp.startOrder.servesOnTrial(n) {
+				c.Detail = string(dp.updates.describeMissedDeadline(n, w.policy))
 			}
 			if c.Detail != "" {
 				return n, w, c
@@ -229,7 +207,7 @@ func (ur *updater) advanceRollout() {
 	for _, w := range ur.updates.groups {
 		ur.leaveExcusedBehind(w)
 		w.updating = slices.DeleteFunc(w.updating, func(n *node) bool {
-			needsNoTrial := ur.updates.needsNoTrial(n) || ur.trials.isExcusedFromRollback(n)
+			needsNoTrial := ur.updates.needsNoTrial(n) || ur.isExcusedFromRollback(n)
 			done := ur.updates.rollout.isProgressing() && !n.isUpdateBlocked() && (needsNoTrial || ur.updates.hasPassedTrial(n, w.policy))
 			if done {
 				ur.updates.markProven(n)
@@ -245,7 +223,7 @@ func (ur *updater) advanceRollout() {
 	}
 	ur.updates.dropFinishedGroups()
 	ur.changes.markChanged(ur.nodes.root)
-	ur.turns.takeTurns()
+	ur.takeTurns()
 }
 
 // updateWaitingChild is like updateChild, for any worker that waits for its update.
@@ -271,14 +249,14 @@ func (ur *updater) updateChild(w *rolloutGroup, index int) {
 	n.takeNextSpec()
 	ur.changes.markChanged(n)
 	if n.life.isStoppedByOperator() || n.staysFinished() {
-		ur.lives.setSkipped(n, false)
+		ur.setSkipped(n, false)
 		if ur.updates.deploysRevision() {
 			ur.startOrder.setHeldStart(n, heldNewRevision)
 		}
 		r.Done += counts
 		return
 	}
-	n.watch = &watch{Since: ur.at.Time, New: ur.trials.holdsUpNobody(n), IsRerun: ur.isRerun(n)}
+	n.watch = &watch{Since: ur.at.Time, New: ur.holdsUpNobody(n), IsRerun: ur.isRerun(n)}
 	if counts > 0 && !ur.startOrder.mustFinish(n) && !n.watch.New { // a migration is no canary
 		ur.updates.countCanary(w)
 	}
@@ -292,6 +270,6 @@ func (ur *updater) updateChild(w *rolloutGroup, index int) {
 		what = "restarts"
 	}
 	ur.startOrder.setHeldStart(n, "")
-	ur.lives.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
+	ur.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
 	ur.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage(what, numberText(r.Total-ur.updates.queued), numberText(r.Total)))
 }

@@ -10,11 +10,7 @@ import (
 
 // pools knows which instances a child must have, apart from named and extra instances, and with which secrets.
 type pools struct {
-	*basics
-	named   *namedPools
-	extras  *extraInstances
-	updates *updates
-	compose *composeProject
+	*deploys
 
 	members []tree.Member          // of the cluster, by id; none if there is no each_node
 	scaled  map[string]tree.Scaled // pools whose size an operator has set, by path
@@ -116,11 +112,11 @@ func (ur *updater) onScale(in tree.Scale) error {
 	case !n.isWorker():
 	case in.Size == 0 && form != n:
 		ur.compose.forgetOldForm(n.spec.ID)
-	case in.Size > 0 && ur.waits.isHeldBySibling(n): // its instances must not overtake the migration
+	case in.Size > 0 && ur.isHeldBySibling(n): // its instances must not overtake the migration
 		ur.chooseOldForms(sh.WithScaledWorkers(ur.nodes.spec))
 	}
 	ur.journal.recordDecision(n, tree.VerdictScale, cause, newMessage("scaled", numberText(was), numberText(in.Size)))
-	ur.editor.rebuildNodes(ur.nodes.spec, sh, cause, nil).startAddedAndChanged(false)
+	ur.rebuildNodes(ur.nodes.spec, sh, cause, nil).startAddedAndChanged(false)
 	if ur.extras.counts[n.path] > 0 { // other instances are the extra ones now
 		n.walk(ur.changes.markChanged)
 	}

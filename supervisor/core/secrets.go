@@ -23,7 +23,7 @@ func (ur *updater) onSecrets(in tree.Secrets) error {
 		return tree.ErrStale
 	}
 	r := &rollout{Phase: tree.RolloutUpdating, By: in.By}
-	ur.trials.recordFailing(r, cmp.Or(ur.updates.rollbackSpec(), &ur.nodes.spec))
+	ur.recordFailing(r, cmp.Or(ur.updates.rollbackSpec(), &ur.nodes.spec))
 	was, restarts := ur.pools.secrets, false
 	ur.pools.secrets = slices.Clone(in.List)
 	ur.nodes.root.walk(func(n *node) {

@@ -15,7 +15,7 @@ func (sv *supervision) endWorkerForGood(n *node, v tree.Verdict, cause tree.Caus
 	if v == tree.VerdictFail {
 		phase = tree.PhaseFailed
 	}
-	sv.lives.setIdlePhase(n, phase)
+	sv.setIdlePhase(n, phase)
 	if !paused {
 		sv.recordFinalEnd(n, v, cause, sentence)
 		return
@@ -23,7 +23,7 @@ func (sv *supervision) endWorkerForGood(n *node, v tree.Verdict, cause tree.Caus
 	if n.spec.Significant {
 		l := n.life
 		l.Unheeded, l.Bound = true, bound
-		sv.lives.setLife(n, l)
+		sv.setLife(n, l)
 	}
 	sv.journal.recordDecision(n, v, cause, sentence)
 }

@@ -108,7 +108,7 @@ func (e *edit) skipFinished(restored *Version) {
 	skipped := make(map[*node]bool)
 	for _, c := range e.changed {
 		if !e.compose.isSkippedByRollback(c.n, restored) {
-			e.lives.setSkipped(c.n, false)
+			e.setSkipped(c.n, false)
 			continue
 		}
 		if e.compose.postponeSkip(c.n) {
@@ -152,8 +152,8 @@ func (e *edit) skipWorker(n *node, isStopped bool) {
 	n.watch = nil
 	e.retries.setRetry(n, nil)
 	e.startOrder.setHeldStart(n, "")
-	e.lives.stopLife(n, then, startOptions{})
-	e.lives.setSkipped(n, true)
+	e.stopLife(n, then, startOptions{})
+	e.setSkipped(n, true)
 	e.journal.recordDecision(n, tree.VerdictFinish, e.cause, newMessage("skipped", text(n.path)))
 }
 
@@ -166,7 +166,7 @@ func (e *edit) reviewSkipped(wasFailed bool) {
 	for _, c := range e.changed {
 		waits := c.waited && e.onlyInstancesChange() || !c.n.life.isStoppedByOperator() && e.waitsForRollout(c.n)
 		if c.immediate || wasFailed || !waits {
-			e.lives.setSkipped(c.n, false)
+			e.setSkipped(c.n, false)
 		}
 	}
 }
@@ -177,15 +177,15 @@ func (env *stepEnv) sameProgramExceptSecrets(before, after *tree.Program) bool {
 	return env.sameProgram(before, &rest)
 }
 
-func (ls *lives) setSkipped(n *node, skipped bool) {
+func (sv *supervision) setSkipped(n *node, skipped bool) {
 	if n.life.Skipped != skipped {
 		n.life.Skipped = skipped
-		ls.changes.markChanged(n)
+		sv.changes.markChanged(n)
 	}
 }
 
 // keepSkipped leaves the skipped worker n finished, although its group or supervisor starts.
-func (ls *lives) keepSkipped(n *node, cause tree.Cause) {
-	ls.stopLife(n, tree.PhaseFinished, startOptions{})
-	ls.journal.recordDecision(n, tree.VerdictFinish, cause, newMessage("skipped.still", text(n.path)))
+func (sv *supervision) keepSkipped(n *node, cause tree.Cause) {
+	sv.stopLife(n, tree.PhaseFinished, startOptions{})
+	sv.journal.recordDecision(n, tree.VerdictFinish, cause, newMessage("skipped.still", text(n.path)))
 }

@@ -48,7 +48,7 @@ func (ex *extraInstances) hasHadStandIn(s *node) bool {
 func (t *Tree) WantedStandIns(host string) (reqs []tree.Request) {
 	wanted := make(map[*node]bool)
 	for _, n := range t.hosts.workersOnHost(host) {
-		if !wanted[n.parent] && t.turns.wantsStandIn(n) {
+		if !wanted[n.parent] && t.wantsStandIn(n) {
 			wanted[n.parent], reqs = true, append(reqs, t.placementRequest(n))
 		}
 	}
@@ -56,25 +56,25 @@ func (t *Tree) WantedStandIns(host string) (reqs []tree.Request) {
 }
 
 // wantsStandIn reports whether n is an unheard instance whose work only a stand-in can do.
-func (tn *turns) wantsStandIn(n *node) bool {
-	if !tn.isUnheard(n) || !n.isInterchangeable() || !n.shouldServe() || !tn.mayHaveStandIn(n) {
+func (ur *updater) wantsStandIn(n *node) bool {
+	if !ur.isUnheard(n) || !n.isInterchangeable() || !n.shouldServe() || !ur.mayHaveStandIn(n) {
 		return false
 	}
 	s := n.parent
-	_, extras := tn.extras.splitInstances(s)
-	hasOther := slices.ContainsFunc(extras, func(y *node) bool { return !tn.isUnheard(y) }) || tn.nodes.outgoing[s.path] != nil
-	return n.effectivePause() == nil && !tn.otherTrees.startsBlocked && !hasOther && !tn.extras.hasHadStandIn(s) && tn.isInOutage(s)
+	_, extras := ur.extras.splitInstances(s)
+	hasOther := slices.ContainsFunc(extras, func(y *node) bool { return !ur.isUnheard(y) }) || ur.nodes.outgoing[s.path] != nil
+	return n.effectivePause() == nil && !ur.otherTrees.startsBlocked && !hasOther && !ur.extras.hasHadStandIn(s) && ur.isInOutage(s)
 }
 
 // mayHaveStandIn reports whether the spec of the instance n allows a stand-in, and its child can have extra instances now.
-func (tn *turns) mayHaveStandIn(n *node) bool {
-	_, policy := tn.nodes.plannedPolicy(n, tree.CauseNodeLost)
-	return tn.extras.startsFirst(n, policy) && tn.standInConflict(n) == ""
+func (ur *updater) mayHaveStandIn(n *node) bool {
+	_, policy := ur.nodes.plannedPolicy(n, tree.CauseNodeLost)
+	return ur.extras.startsFirst(n, policy) && ur.standInConflict(n) == ""
 }
 
-func (tn *turns) standInConflict(n *node) string {
-	_, policy := tn.nodes.nearestUpdatePolicy(n)
-	return StandInConflict(&tn.nodes.spec, n.parent.spec, n.spec, policy, n.exclusive)
+func (ur *updater) standInConflict(n *node) string {
+	_, policy := ur.nodes.nearestUpdatePolicy(n)
+	return StandInConflict(&ur.nodes.spec, n.parent.spec, n.spec, policy, n.exclusive)
 }
 
 // StandInConflict says what in a tree file rules out a stand-in for a worker. It returns "" if nothing does. parent is the
@@ -121,7 +121,7 @@ func (t *Tree) WhyNoStandIn(c Inspected) string {
 	if n.parent == nil || !n.shouldServe() {
 		return ""
 	}
-	switch conflict := t.turns.standInConflict(n); {
+	switch conflict := t.standInConflict(n); {
 	case conflict != "":
 		return conflict
 	case t.extras.hasHadStandIn(n.parent):
@@ -135,37 +135,37 @@ func (t *Tree) WhyNoStandIn(c Inspected) string {
 }
 
 // isInOutage reports whether a regular instance of s should serve, and none is in service.
-func (tn *turns) isInOutage(s *node) bool {
-	regular, _ := tn.extras.splitInstances(s)
-	return s.down == "" && !slices.ContainsFunc(regular, tn.isInService) && slices.ContainsFunc(regular, (*node).shouldServe)
+func (ur *updater) isInOutage(s *node) bool {
+	regular, _ := ur.extras.splitInstances(s)
+	return s.down == "" && !slices.ContainsFunc(regular, ur.isInService) && slices.ContainsFunc(regular, (*node).shouldServe)
 }
 
 // onStandIn adds the stand-in for an instance, if it is still wanted.
-func (tn *turns) onStandIn(in tree.StandIn) error {
-	n := tn.nodes.byPath[in.Path]
-	if n == nil || !tn.wantsStandIn(n) {
+func (ur *updater) onStandIn(in tree.StandIn) error {
+	n := ur.nodes.byPath[in.Path]
+	if n == nil || !ur.wantsStandIn(n) {
 		return tree.ErrStale
 	}
-	tn.extras.setOutage(n.parent.path, outage{HasStandIn: true})
-	tn.addExtra(n.parent, extraRequest{why: newMessage("stand-in", text(n.path))})
+	ur.extras.setOutage(n.parent.path, outage{HasStandIn: true})
+	ur.addExtra(n.parent, extraRequest{why: newMessage("stand-in", text(n.path))})
 	return nil
 }
 
 // onStandInEnd removes the stand-in n, which has exited without an order.
-func (tn *turns) onStandInEnd(n *node, how text) {
-	tn.lives.setIdlePhase(n, tree.PhaseStopped)
-	tn.dropStandIn(n.parent, newMessage("stand-in.ended", how))
+func (ur *updater) onStandInEnd(n *node, how text) {
+	ur.setIdlePhase(n, tree.PhaseStopped)
+	ur.dropStandIn(n.parent, newMessage("stand-in.ended", how))
 }
 
 // dropStandIn removes the stand-in of s. Extra instances of an update stay.
-func (tn *turns) dropStandIn(s *node, why text) {
-	tn.extras.setOutage(s.path, outage{End: tn.extras.outages[s.path].End})
-	sh := tn.pools.shapeForSpec(&tn.nodes.spec)
+func (ur *updater) dropStandIn(s *node, why text) {
+	ur.extras.setOutage(s.path, outage{End: ur.extras.outages[s.path].End})
+	sh := ur.pools.shapeForSpec(&ur.nodes.spec)
 	sh.Extra[s.path]--
 	if sh.Extra[s.path] == 0 { // that entry would mean noRoomForExtras
 		delete(sh.Extra, s.path)
 	}
-	tn.reshapeExtras(sh, why)
+	ur.reshapeExtras(sh, why)
 }
 
 // removeUselessStandIn removes the stand-in of s if it cannot run, or if no regular instance finds room beside it.

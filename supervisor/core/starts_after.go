@@ -27,16 +27,6 @@ const (
 	heldNewRevision heldStart = "revision"
 )
 
-// deployWaits finds what a worker waits for in a deploy: a sibling or a migration. It changes nothing.
-type deployWaits struct {
-	*basics
-	otherTrees *otherTrees
-	startOrder *startOrder
-	extras     *extraInstances
-	updates    *updates
-	compose    *composeProject
-}
-
 // startOrder has what follows from StartsAfter in the spec, and holds back starts for it.
 type startOrder struct {
 	*basics
@@ -215,8 +205,8 @@ func (u unmetCondition) describe() text {
 }
 
 // adviseStart adds the remedy to the description of a wait, if an operator has stopped the worker of u.
-func (dw *deployWaits) adviseStart(wait text, u unmetCondition) text {
-	if dw.oldRulesLackDeployRules() {
+func (dp *deploys) adviseStart(wait text, u unmetCondition) text {
+	if dp.oldRulesLackDeployRules() {
 		return wait
 	}
 	if !u.worker.life.isStoppedByOperator() || u.worker.hasDownAncestor() {
@@ -227,11 +217,11 @@ func (dw *deployWaits) adviseStart(wait text, u unmetCondition) text {
 
 // conditionSearch finds unmet conditions. It caches its results, so it is valid only while no worker changes.
 type conditionSearch struct {
-	*deployWaits
+	*deploys
 	found map[conditionQuery]unmetCondition
 }
 
-func (dw *deployWaits) newSearch() *conditionSearch { return &conditionSearch{deployWaits: dw} }
+func (dp *deploys) newSearch() *conditionSearch { return &conditionSearch{deploys: dp} }
 
 // conditionQuery asks about the conditions of a child. With onlyUpdates, only workers in the rollout can fail them.
 type conditionQuery struct {
@@ -285,14 +275,14 @@ func (s *conditionSearch) search(q conditionQuery) unmetCondition {
 
 // findLaggingWorker returns a worker of child that keeps child from meeting a condition, or nil. An instance that has
 // crashed or has no node does not count while another instance serves. A named instance counts only during its update.
-func (dw *deployWaits) findLaggingWorker(child *node, until tree.Until, onlyUpdates bool) *node {
+func (dp *deploys) findLaggingWorker(child *node, until tree.Until, onlyUpdates bool) *node {
 	workers := child.workersInSubtree()
 	isServed := until != tree.UntilFinished && slices.ContainsFunc(workers, func(y *node) bool { return y.life.isServing() })
 	for _, y := range workers {
 		isFirstStart := y.life.Phase == tree.PhaseStarting && y.life.Last == ""
 		switch {
-		case dw.extras.isExtra(y), y.isNamed() && !y.isInUpdate(), y.nextSpec == nil && y.life.meets(until):
-		case onlyUpdates && dw.compose.isOvertakenByRollback(y):
+		case dp.extras.isExtra(y), y.isNamed() && !y.isInUpdate(), y.nextSpec == nil && y.life.meets(until):
+		case onlyUpdates && dp.compose.isOvertakenByRollback(y):
 		case y.isInUpdate(), !onlyUpdates && (!isServed || isFirstStart):
 			return y
 		}
@@ -316,7 +306,7 @@ func (l *life) meets(until tree.Until) bool {
 }
 
 // isHeldBySibling is like conditionSearch.holdsBack, for a single question.
-func (dw *deployWaits) isHeldBySibling(n *node) bool { return dw.newSearch().holdsBack(n) }
+func (dp *deploys) isHeldBySibling(n *node) bool { return dp.newSearch().holdsBack(n) }
 
 // AwaitedSibling returns the path of a worker that keeps the worker at path from its start or its update because of
 // StartsAfter or a running migration, or from its stop as a client, and words that say so. Both are empty if there is none.
@@ -328,27 +318,27 @@ func (t *Tree) AwaitedSibling(path string) (sibling, reason string) {
 	if n.life.waitsForClient() {
 		return n.life.Stop.Client, renderText(n.describeClientWait())
 	}
-	if m := t.waits.findBlockingMigration(n); m != nil {
+	if m := t.findBlockingMigration(n); m != nil {
 		return m.path, renderText(newMessage("migration.runs", text(m.path)))
 	}
-	u := t.waits.newSearch().findUnmet(n)
+	u := t.newSearch().findUnmet(n)
 	switch {
 	case u.worker == nil:
 		return "", ""
 	case n.nextSpec != nil:
-		return u.worker.path, renderText(t.waits.adviseStart(newMessage("order.update", u.describe()), u))
+		return u.worker.path, renderText(t.adviseStart(newMessage("order.update", u.describe()), u))
 	}
-	return u.worker.path, renderText(t.waits.adviseStart(newMessage("order.start", u.describe()), u))
+	return u.worker.path, renderText(t.adviseStart(newMessage("order.start", u.describe()), u))
 }
 
 // findStalled returns a worker of the rollout whose wait no other Deadline will end, with its group and its condition. The
 // worker is nil if there is none.
-func (dw *deployWaits) findStalled() (*node, *rolloutGroup, unmetCondition) {
-	if !dw.startOrder.isUsed || dw.updates.rollout.Phase != tree.RolloutUpdating || dw.otherTrees.startsBlocked || dw.compose.isCorrectionPending() {
+func (dp *deploys) findStalled() (*node, *rolloutGroup, unmetCondition) {
+	if !dp.startOrder.isUsed || dp.updates.rollout.Phase != tree.RolloutUpdating || dp.otherTrees.startsBlocked || dp.compose.isCorrectionPending() {
 		return nil, nil, unmetCondition{}
 	}
-	conditions := dw.newSearch()
-	for _, w := range dw.updates.groups {
+	conditions := dp.newSearch()
+	for _, w := range dp.updates.groups {
 		for _, n := range slices.Concat(w.updating, w.waiting) {
 			u := conditions.findUnmet(n)
 			if y := u.worker; y != nil && !n.isUpdateBlocked() && y.effectivePause() == nil && (!y.isInUpdate() || y.hasDownAncestor()) {
@@ -364,7 +354,7 @@ func (p *schedule) trackStall() {
 	if !p.updates.rollout.isProgressing() {
 		return
 	}
-	switch n, w, _ := p.waits.findStalled(); {
+	switch n, w, _ := p.findStalled(); {
 	case n != nil && p.updates.rollout.StalledUntil == 0:
 		p.add(func() { p.updates.rollout.StalledUntil = p.at.Time + w.policy.Deadline })
 	case n == nil && p.updates.rollout.StalledUntil != 0:
@@ -385,14 +375,14 @@ func (ur *updater) failStalledUpdate() bool {
 	if at, isStalled := ur.updates.rollout.stallDeadline(); !isStalled || at > ur.at.Time {
 		return false
 	}
-	n, w, u := ur.waits.findStalled()
+	n, w, u := ur.findStalled()
 	if n == nil {
 		return false
 	}
 	if ur.keepCorrectionPending(u.worker) {
 		return true
 	}
-	detail := ur.waits.adviseStart(newMessage("order.stalled", durationText(w.policy.Deadline), u.describe()), u)
+	detail := ur.adviseStart(newMessage("order.stalled", durationText(w.policy.Deadline), u.describe()), u)
 	cause, why := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}, newMessage("order.failed", text(n.path), detail)
 	if w.policy.AutoRevert {
 		ur.revertRollout(nil, cause, why) // n has not run the new revision, so it must not restart

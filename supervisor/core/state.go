@@ -136,7 +136,7 @@ func FromState(s State) (*Tree, error) {
 		return nil, err
 	}
 	for i := 0; i < len(s.Nodes) && len(t.named.pools) > 0; i++ {
-		t.editor.restoreNamed(s.Nodes[i].Path)
+		t.restoreNamed(s.Nodes[i].Path)
 	}
 	if len(s.Nodes) != t.nodes.size-1 {
 		return nil, fmt.Errorf("cannot restore tree %s: %d children in its state, %d in its spec", s.Spec.Name, len(s.Nodes), t.nodes.size-1)
@@ -177,7 +177,7 @@ func FromState(s State) (*Tree, error) {
 		return nil, fmt.Errorf("cannot restore tree %s: it has extra instances of a child that cannot have any", s.Spec.Name)
 	}
 	t.plans.forgetPlansOfRemoved()
-	t.lives.recomputeCounters()
+	t.recomputeCounters()
 	t.nodes.root.walk(t.changes.markChanged)
 	if err := t.restoreRollout(s); err != nil {
 		return nil, err
@@ -230,7 +230,7 @@ func (t *Tree) restoreNode(n *node, ns NodeState) {
 		t.plans.setPlannedMove(n, ns.Move)
 	}
 	t.startOrder.setHeldStart(n, ns.HeldStart)
-	t.lives.setDeparture(n, ns.Departure)
+	t.setDeparture(n, ns.Departure)
 	n.pause = ns.Pause
 	if n.isWorker() && n.spec.Job != nil {
 		n.job = cmp.Or(ns.Job, n.job)

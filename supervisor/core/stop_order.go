@@ -33,42 +33,42 @@ func (l *life) isStoppedBy(command tree.Epoch) bool {
 	return l.Stop != nil && l.Stop.Command == command
 }
 
-func (od *orders) setOrderedStop(n *node, stop orderedStop) {
+func (sv *supervision) setOrderedStop(n *node, stop orderedStop) {
 	n.life.Stop = &stop
-	od.changes.markChanged(n)
+	sv.changes.markChanged(n)
 }
 
 // orderStops makes the workers that the current input has stopped wait for their clients.
-func (od *orders) orderStops(stopped []*node) {
-	if od.oldRulesLackStopOrder() {
+func (sv *supervision) orderStops(stopped []*node) {
+	if sv.oldRulesLackStopOrder() {
 		return
 	}
-	if od.host != "" || len(stopped) < 2 || !slices.ContainsFunc(stopped, od.nodes.hasNamedChildren) {
+	if sv.host != "" || len(stopped) < 2 || !slices.ContainsFunc(stopped, sv.nodes.hasNamedChildren) {
 		return
 	}
 	for _, n := range stopped {
 		if n.life.Phase == tree.PhaseStopping {
-			od.setOrderedStop(n, orderedStop{Command: od.epoch})
+			sv.setOrderedStop(n, orderedStop{Command: sv.epoch})
 		}
 	}
-	clients := od.findStoppingClients(od.epoch)
+	clients := sv.findStoppingClients(sv.epoch)
 	for _, n := range stopped {
 		// A life without a process serves no client, and would start during the wait.
 		if client := clients[n]; client != nil && n.life.Spawned && !n.life.Halted {
-			od.setOrderedStop(n, orderedStop{Command: od.epoch, Client: client.path, Until: od.at.Time + dependency.MaxStopWait})
+			sv.setOrderedStop(n, orderedStop{Command: sv.epoch, Client: client.path, Until: sv.at.Time + dependency.MaxStopWait})
 		}
 	}
 }
 
 // updateClientWaits ends the waits that are overdue, or whose last client has exited. It searches the tree again only when
 // the client that a life has stored is gone.
-func (od *orders) updateClientWaits() {
+func (sv *supervision) updateClientWaits() {
 	var found map[tree.Epoch]map[*node]*node
-	for _, n := range od.queue.listClientWaits() {
+	for _, n := range sv.queue.listClientWaits() {
 		stop := *n.life.Stop
-		switch client := od.nodes.byPath[stop.Client]; {
-		case od.at.Time >= stop.Until || n.parent == nil:
-			od.setOrderedStop(n, orderedStop{Command: stop.Command})
+		switch client := sv.nodes.byPath[stop.Client]; {
+		case sv.at.Time >= stop.Until || n.parent == nil:
+			sv.setOrderedStop(n, orderedStop{Command: stop.Command})
 			continue
 		case client != nil && client.life.isStoppedBy(stop.Command):
 			continue
@@ -76,13 +76,13 @@ func (od *orders) updateClientWaits() {
 			found = make(map[tree.Epoch]map[*node]*node)
 		}
 		if found[stop.Command] == nil {
-			found[stop.Command] = od.findStoppingClients(stop.Command)
+			found[stop.Command] = sv.findStoppingClients(stop.Command)
 		}
 		next := orderedStop{Command: stop.Command}
 		if client := found[stop.Command][n]; client != nil {
 			next.Client, next.Until = client.path, stop.Until
 		}
-		od.setOrderedStop(n, next)
+		sv.setOrderedStop(n, next)
 	}
 }
 
@@ -110,25 +110,25 @@ func (oq *orderQueue) nextClientWaitEnd() (at time.Duration, ok bool) {
 }
 
 // findStoppingClients returns one client that is still stopping for each worker of a command that has such a client.
-func (od *orders) findStoppingClients(command tree.Epoch) map[*node]*node {
+func (sv *supervision) findStoppingClients(command tree.Epoch) map[*node]*node {
 	// The vertex index[n] stands for n with all workers below it. The vertex size+index[n] stands for the workers that the
 	// strategies start before n.
-	nodes, index, needs := make([]*node, 0, od.nodes.size), make(map[*node]int, od.nodes.size), make(dependency.Graph, 2*od.nodes.size)
-	od.nodes.root.walk(func(n *node) { index[n], nodes = len(nodes), append(nodes, n) })
+	nodes, index, needs := make([]*node, 0, sv.nodes.size), make(map[*node]int, sv.nodes.size), make(dependency.Graph, 2*sv.nodes.size)
+	sv.nodes.root.walk(func(n *node) { index[n], nodes = len(nodes), append(nodes, n) })
 	var clients []int
-	od.nodes.root.walk(func(n *node) {
-		own, earlier := index[n], od.nodes.size+index[n]
+	sv.nodes.root.walk(func(n *node) {
+		own, earlier := index[n], sv.nodes.size+index[n]
 		if s := n.parent; s != nil {
-			needs[index[s]], needs[earlier] = append(needs[index[s]], own), []int{od.nodes.size + index[s]}
+			needs[index[s]], needs[earlier] = append(needs[index[s]], own), []int{sv.nodes.size + index[s]}
 			if s.strategy.Ordered() && n.pos > 0 {
 				previous := index[s.children[n.pos-1]]
-				needs[earlier] = []int{previous, od.nodes.size + previous}
+				needs[earlier] = []int{previous, sv.nodes.size + previous}
 			}
 		}
 		if !n.isWorker() {
 			return
 		}
-		for _, named := range od.nodes.listNamedChildren(n) {
+		for _, named := range sv.nodes.listNamedChildren(n) {
 			needs[own] = append(needs[own], index[named])
 		}
 		if len(needs[own]) > 0 && n.life.isStoppedBy(command) {
@@ -137,7 +137,7 @@ func (od *orders) findStoppingClients(command tree.Epoch) map[*node]*node {
 		needs[own] = append(needs[own], earlier)
 	})
 	found := make(map[*node]*node)
-	for i, client := range needs.FindClients(clients)[:od.nodes.size] {
+	for i, client := range needs.FindClients(clients)[:sv.nodes.size] {
 		if client != dependency.NoClient && nodes[i].life.isStoppedBy(command) {
 			found[nodes[i]] = nodes[client]
 		}

@@ -48,32 +48,32 @@ func (fm *forms) mayOverlapWithInstances(n *node) bool {
 }
 
 // stopLingering lets the order to stop go to the outgoing worker n.
-func (ls *lives) stopLingering(n *node) {
+func (sv *supervision) stopLingering(n *node) {
 	l := n.life
 	l.Lingers = false
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 }
 
 // stopAllLingering calls stopLingering for every worker that lingers.
-func (ls *lives) stopAllLingering() {
-	for _, n := range ls.nodes.leavingNodes() {
+func (sv *supervision) stopAllLingering() {
+	for _, n := range sv.nodes.leavingNodes() {
 		if n.life.Lingers {
-			ls.stopLingering(n)
+			sv.stopLingering(n)
 		}
 	}
 }
 
 // reinstateLingering takes the lingering worker n back into the tree in place of its instances s, as in a rollback. Its
 // node has never had an order to stop it, so it keeps running.
-func (ls *lives) reinstateLingering(n, s *node) {
-	ls.stopLingering(n)
+func (sv *supervision) reinstateLingering(n, s *node) {
+	sv.stopLingering(n)
 	if s.down != "" {
 		return
 	}
 	l := n.life
 	l.Phase, l.Next, l.Then = tree.PhaseRunning, 0, ""
 	l.Spared = false
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 	n.parent = s.parent
 }
 
@@ -82,7 +82,7 @@ func (p *schedule) finishTakeovers() {
 	for _, path := range slices.Sorted(maps.Keys(p.nodes.outgoing)) {
 		n, s := p.nodes.lingeringAt(path), p.nodes.byPath[path]
 		if n != nil && (slices.ContainsFunc(s.children, p.endsTakeover) || !slices.ContainsFunc(s.children, p.mayTakeOver)) {
-			p.add(func() { p.lives.stopLingering(n) })
+			p.add(func() { p.stopLingering(n) })
 		}
 	}
 }

@@ -20,19 +20,19 @@ import (
 const minTrialDelay = 5 * time.Second
 
 // runsUnprovenChange reports whether n runs a change that is being rolled out, or gets one with its next process.
-func (tr *trials) runsUnprovenChange(n *node) bool {
-	if tr.oldRulesCountEveryFailure() {
+func (dp *deploys) runsUnprovenChange(n *node) bool {
+	if dp.oldRulesCountEveryFailure() {
 		return false
 	}
 	switch {
-	case n.watch != nil, n.plannedRestart() != nil, tr.plans.hasSiblingWithChangedFile(n):
+	case n.watch != nil, n.plannedRestart() != nil, dp.plans.hasSiblingWithChangedFile(n):
 		return true
-	case !tr.updates.isInRollout(n):
+	case !dp.updates.isInRollout(n):
 		return false
 	case n.nextSpec != nil:
-		return tr.updates.rollout.Phase == tree.RolloutReverting || n.waitsForSecret()
+		return dp.updates.rollout.Phase == tree.RolloutReverting || n.waitsForSecret()
 	}
-	return n.isInterchangeable() && tr.extras.hasInstanceInRollout(n.parent)
+	return n.isInterchangeable() && dp.extras.hasInstanceInRollout(n.parent)
 }
 
 // hasSiblingWithChangedFile reports whether n is an instance of a child whose restarts for a changed file are not
@@ -70,7 +70,7 @@ func (sv *supervision) restartOnTrial(n *node, cause tree.Cause) {
 	if delay > 0 {
 		r.notBefore = sv.at.Time + delay
 	}
-	sv.lives.startNextLife(n, r)
+	sv.startNextLife(n, r)
 }
 
 // describeMissedDeadline says why n, which does not serve or has not finished, has failed its trial.

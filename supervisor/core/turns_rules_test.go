@@ -18,7 +18,7 @@ func newUpdateOfAll(t *testing.T, level int, children ...string) player {
 func TestRolloutHasTurnsFromLevel2(t *testing.T) {
 	for level, want := range map[int]string{admissionLevel - 1: "false", admissionLevel: "true"} {
 		p := newUpdateOfAll(t, level, "a")
-		p.expect(want, p.tree.turns.hasTurnsToTake())
+		p.expect(want, p.tree.hasTurnsToTake())
 	}
 }
 
@@ -32,7 +32,7 @@ func TestTurnThatChangesNoLifeReportsTheTreeAsChanged(t *testing.T) {
 	p := newPlayerAt(t, 8, "t update=1:10s\n  a replicas=1", "boot", "restart t/a rolling", "settle now")
 	p.expect("1", len(p.tree.Planned()))
 	p.tree.at.Time += 10 * time.Second
-	p.tree.turns.takeTurns()
+	p.tree.takeTurns()
 	p.expect("0 true", len(p.tree.Planned()), slices.Contains(p.tree.Changed(), "t"))
 }
 
@@ -51,7 +51,7 @@ func TestWhichWorkersTakeTheirTurnsFirst(t *testing.T) {
 			p := newShop(t, c.level, "a; m transient; z")
 			p.playHistory(c.steps)
 			var paths []string
-			for _, n := range p.tree.trials.brokenFirst(p.tree.nodes.root.workersInSubtree()) {
+			for _, n := range p.tree.brokenFirst(p.tree.nodes.root.workersInSubtree()) {
 				paths = append(paths, n.path)
 			}
 			p.expect(c.want, paths)
@@ -76,7 +76,7 @@ func TestTurnIsPostponedIfTheStepHasAlreadyDecidedOnThePath(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPlayerAt(t, c.level, "t\n  web replicas=2", "boot", c.step)
-			due := &schedule{turns: &p.tree.turns, inStep: c.inStep}
+			due := &schedule{updater: &p.tree.updater, inStep: c.inStep}
 			takesPlace := due.offerTurn(p.inspect("t/web/1").n, c.answer, func() {}, extraRequest{})
 			p.expect("true "+c.actions, takesPlace, len(due.actions))
 		})
@@ -102,7 +102,7 @@ func TestOnlyAFailingWorkerThatIsDownLeavesItsPlaceToTheNext(t *testing.T) {
 			p.playHistory(steps + ", dependency base")
 			p.edit(policy + "\n  a run=2\n  b run=2")
 			p.play("dependency base up")
-			p.expect(want, len(p.tree.turns.scheduleAt(p.now, false).actions))
+			p.expect(want, len(p.tree.scheduleAt(p.now, false).actions))
 		})
 	}
 }

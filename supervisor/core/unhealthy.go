@@ -14,18 +14,18 @@ func reportsUnhealthy(ev *tree.ChildEvent) bool {
 }
 
 // onUnhealthy records why the node of n is stopping it.
-func (ls *lives) onUnhealthy(n *node, ev tree.ChildEvent) error {
+func (sv *supervision) onUnhealthy(n *node, ev tree.ChildEvent) error {
 	l := n.life
 	if !l.isStartingOrRunning() || l.Readiness != nil && l.Readiness.IsUnhealthy {
 		return tree.ErrStale
 	}
-	next := readiness{NotReady: ev.NotReady, Since: ls.at.Time, IsUnhealthy: true}
+	next := readiness{NotReady: ev.NotReady, Since: sv.at.Time, IsUnhealthy: true}
 	if l.Readiness != nil && !l.isServing() {
 		next.Since = l.Readiness.Since
 	}
 	l.Readiness = &next
-	ls.setLife(n, l)
+	sv.setLife(n, l)
 	cause := tree.Cause{Kind: tree.CauseUnhealthy, Path: n.path, Detail: string(plainText(ev.NotReady))}
-	ls.journal.recordDecision(n, tree.VerdictStop, cause, newMessage("stops.unhealthy"))
+	sv.journal.recordDecision(n, tree.VerdictStop, cause, newMessage("stops.unhealthy"))
 	return nil
 }

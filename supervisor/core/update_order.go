@@ -68,20 +68,20 @@ func (o updateOrder) holdsBack(n *node) bool {
 
 // holdBackAdded takes the workers that an update has added out of the order queue until the next Step, if they must wait for
 // a finished worker.
-func (od *orders) holdBackAdded() {
+func (sv *supervision) holdBackAdded() {
 	isAdded := func(n *node) bool {
 		return n.watch != nil && n.watch.New && n.life.Phase == tree.PhaseStarting && n.awaitsOrder()
 	}
-	if !slices.ContainsFunc(od.queue.due, isAdded) {
+	if !slices.ContainsFunc(sv.queue.due, isAdded) {
 		return
 	}
-	order := od.updates.currentUpdateOrder()
-	od.queue.due = slices.DeleteFunc(od.queue.due, func(n *node) bool {
+	order := sv.updates.currentUpdateOrder()
+	sv.queue.due = slices.DeleteFunc(sv.queue.due, func(n *node) bool {
 		if !isAdded(n) || !order.holdsBack(n) {
 			return false
 		}
 		n.inOrderQueue = false
-		od.queue.blockOn(n, byNextStep, batch{})
+		sv.queue.blockOn(n, byNextStep, batch{})
 		return true
 	})
 }

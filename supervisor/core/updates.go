@@ -6,13 +6,10 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// updates keeps the rollout and the places of the workers in it (rollout.go). It restarts no worker: updater and turns do, and
-// they change these fields too.
+// updates keeps the rollout and the places of the workers in it (rollout.go). It restarts no worker: updater does, and
+// it changes these fields too.
 type updates struct {
-	*basics
-	revisions  *revisions
-	startOrder *startOrder
-	extras     *extraInstances
+	*deploys
 
 	// rollout is the Edit that is being carried out child by child, or the last one if it was reverted.
 	rollout *rollout

@@ -144,7 +144,7 @@ func (t *Tree) HasFailed(path string) bool {
 // predecessorSearch finds the volumes of children that have left the spec and are still stopping. A node lets several
 // processes use a shared volume, so a database that gets another path would otherwise run twice on its files.
 type predecessorSearch struct {
-	*orders
+	*supervision
 	inUse map[string]bool // by Volume.Name; nil until it is needed
 }
 

@@ -27,32 +27,32 @@ func (ni *nodeIndex) reloadsOnFileChange(n *node) bool {
 
 // onFilesChanged restarts a worker as a change of its program would: no sibling restarts, and the
 // restart does not count.
-func (tn *turns) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) error {
-	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || tn.otherTrees.startsBlocked {
+func (ur *updater) onFilesChanged(n *node, ev tree.ChildEvent, nodeUsable bool) error {
+	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || ur.otherTrees.startsBlocked {
 		return tree.ErrStale
 	}
 	cause := tree.Cause{Kind: tree.CauseFiles, Path: n.path, Detail: string(plainText(ev.Because))}
-	if tn.plansFileRestart(n) {
+	if ur.plansFileRestart(n) {
 		if n.plannedRestart() != nil && !n.hasBegunRestart() {
 			return tree.ErrStale
 		}
-		tn.planRestarts([]*node{n}, cause)
+		ur.planRestarts([]*node{n}, cause)
 		return nil
 	}
-	if tn.waitsForOtherFileRestarts(n) {
+	if ur.waitsForOtherFileRestarts(n) {
 		return tree.ErrStale
 	}
-	tn.lives.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseFiles)})
-	tn.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("changed.files"))
+	ur.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseFiles)})
+	ur.journal.recordDecision(n, tree.VerdictRestart, cause, newMessage("changed.files"))
 	return nil
 }
 
 // plansFileRestart reports whether a changed file gives n a planned restart, which waits for its turn.
-func (tn *turns) plansFileRestart(n *node) bool {
-	if tn.oldRulesLackTurns() {
+func (ur *updater) plansFileRestart(n *node) bool {
+	if ur.oldRulesLackTurns() {
 		return false
 	}
-	_, policy := tn.nodes.nearestUpdatePolicy(n)
+	_, policy := ur.nodes.nearestUpdatePolicy(n)
 	return policy != nil && n.job == nil
 }
 
@@ -60,8 +60,8 @@ func (tn *turns) plansFileRestart(n *node) bool {
 // wait if, under its update policy, Parallel other workers watch the same files, have restarted, and
 // have not run for MinReady since. A crash counts as such a restart, so that a broken file does not
 // reach the remaining workers.
-func (tn *turns) waitsForOtherFileRestarts(n *node) bool {
-	s, p := tn.nodes.nearestUpdatePolicy(n)
+func (ur *updater) waitsForOtherFileRestarts(n *node) bool {
+	s, p := ur.nodes.nearestUpdatePolicy(n)
 	if s == nil || n.life.Phase != tree.PhaseRunning {
 		return false
 	}
@@ -71,7 +71,7 @@ func (tn *turns) waitsForOtherFileRestarts(n *node) bool {
 			return
 		}
 		restarted := w.life.Start == string(tree.CauseFiles) || w.life.Start == string(tree.CauseCrash)
-		trying += boolToInt(restarted && !w.needsNoUpdateCheck() && !tn.startOrder.hasRunMinReady(w, *p))
+		trying += boolToInt(restarted && !w.needsNoUpdateCheck() && !ur.startOrder.hasRunMinReady(w, *p))
 	})
 	return trying >= p.Parallel
 }

@@ -86,10 +86,10 @@ func (p *schedule) fillWaves(w *rolloutGroup, conditions *conditionSearch) (foun
 		pool := n.parent
 		width := nextWave(p.updates.rollout.Passed[pool.path], p.nodes.maxWave(n, w.policy))
 		hasRoom := 0 < onTrial[pool] && onTrial[pool] < width
-		if hasRoom && p.updates.isProvenFor(n) && p.trials.fitnessOf(n) == fitnessHealthy && p.mayUpdateNamedNow(n, order, conditions) {
+		if hasRoom && p.updates.isProvenFor(n) && p.fitnessOf(n) == fitnessHealthy && p.mayUpdateNamedNow(n, order, conditions) {
 			found = true
 			onTrial[pool]++
-			p.add(func() { p.updater.updateWaitingChild(n) })
+			p.add(func() { p.updateWaitingChild(n) })
 		}
 	}
 	return found
