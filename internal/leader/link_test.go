@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/pipenet"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/internal/wire/plan"
 )
@@ -84,7 +84,7 @@ func serveStoreOnDemand(ctx context.Context, t *testing.T, running *sync.WaitGro
 		}
 		s.ServeHTTP(w, r)
 	})}
-	listener := pipenet.NewListener()
+	listener := netconn.NewPipeListener()
 	running.Go(func() { _ = server.Serve(listener) })
 	context.AfterFunc(ctx, func() { server.Close() })
 	return store.NewClient(func(ctx context.Context) (net.Conn, error) {

@@ -8,7 +8,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/process/keeper/wire"
-	"github.com/selfware/selfware/internal/process/oomscore"
 )
 
 // detectOOMKill returns the details if a child was killed for lack of memory, and otherwise nil. It
@@ -56,17 +55,17 @@ type oomScore struct {
 // protectFromOOM lowers the OOM score of this process, if that is allowed and no score was set. The death of the keeper
 // would kill all children. Call it before watcher.HideMemory, after which only root can open the file.
 func protectFromOOM() oomScore {
-	value, err := oomscore.Read(oomscore.Self)
+	value, err := readOwnOOMScore()
 	if err != nil {
 		return oomScore{}
 	}
-	file, err := os.OpenFile(oomscore.File(oomscore.Self), os.O_WRONLY, 0)
+	file, err := os.OpenFile(ownOOMScoreFile, os.O_WRONLY, 0)
 	if err != nil {
 		return oomScore{}
 	}
 	s := oomScore{file, value}
-	if value == 0 && s.write(oomscore.Node) {
-		s.value = oomscore.Node
+	if value == 0 && s.write(nodeOOMScore) {
+		s.value = nodeOOMScore
 	}
 	return s
 }
@@ -74,7 +73,7 @@ func protectFromOOM() oomScore {
 // takeScoreOfChild sets the score that the next child must inherit, until undo is called. Changing the child's score
 // after the fork would be too late for processes that the child forks at once.
 func (s oomScore) takeScoreOfChild(hasVolume bool) (undo func()) {
-	s.write(oomscore.OfChild(s.value, hasVolume))
+	s.write(childOOMScore(s.value, hasVolume))
 	return func() { s.write(s.value) }
 }
 

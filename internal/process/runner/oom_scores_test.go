@@ -1,11 +1,10 @@
 package runner
 
 import (
+	"os"
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/selfware/selfware/internal/process/oomscore"
 )
 
 func TestChildWithoutVolumeHasItsOOMScore(t *testing.T) {
@@ -14,9 +13,17 @@ func TestChildWithoutVolumeHasItsOOMScore(t *testing.T) {
 	for word := range strings.FieldsSeq(g.output("c", "stdout", nil)) {
 		pid, _ := strconv.Atoi(word)
 		eventually(t, "the child has its score", func() bool { // the keeper has the child's score until its fork has returned
-			keeper, _ := oomscore.Read(g.keeper.pid)
-			score, _ := oomscore.Read(pid)
-			return score == oomscore.OfChild(keeper, false)
+			want := 300
+			if keeper := readOOMScore(g.keeper.pid); keeper >= 0 {
+				want = min(keeper+500, 1000)
+			}
+			return readOOMScore(pid) == want
 		})
 	}
+}
+
+func readOOMScore(pid int) int {
+	text, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/oom_score_adj")
+	score, _ := strconv.Atoi(strings.TrimSpace(string(text)))
+	return score
 }

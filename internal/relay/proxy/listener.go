@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/pipenet"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/relay/share"
 )
 
@@ -86,11 +86,11 @@ func noteConnState(conn net.Conn, state http.ConnState) {
 
 // clientQueue is a net.Listener for connections that the relay has accepted.
 type clientQueue struct {
-	*pipenet.Listener
+	*netconn.PipeListener
 }
 
 func newClientQueue() *clientQueue {
-	return &clientQueue{pipenet.NewListener()}
+	return &clientQueue{netconn.NewPipeListener()}
 }
 
 func (q *clientQueue) add(conn net.Conn) {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 )
 
 // auditTimeout limits how long an event may delay the request that it is about.
@@ -14,8 +13,8 @@ const auditTimeout = 2 * time.Second
 
 // recordAction adds an event that names the caller of a request which leads to no decision. It only logs a failure, because
 // a request such as a transfer of leadership must also work while the log is slow.
-func (s *Server) recordAction(ctx context.Context, in Written, action audit.Action, subject string) {
-	cmd := fsm.Command{Type: fsm.TypeAudit, Audit: &audit.Entry{Action: action, Subject: subject}, By: in.recordedAuthor(ctx)}
+func (s *Server) recordAction(ctx context.Context, in Written, action fsm.AuditAction, subject string) {
+	cmd := fsm.Command{Type: fsm.TypeAudit, Audit: &fsm.AuditEntry{Action: action, Subject: subject}, By: in.recordedAuthor(ctx)}
 	if in.Key != "" {
 		cmd.Request = in.Key + ".audit" // a repeated request adds no second event
 	}

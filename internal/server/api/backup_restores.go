@@ -9,7 +9,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/tree"
 )
@@ -67,7 +66,7 @@ func (s *Server) restoreVolumes(ctx context.Context, in *restoreBackupInput) (*a
 	if err != nil {
 		return nil, err
 	}
-	s.recordAction(ctx, in.Written, audit.Restore, strings.Join(change.Restore.Volumes, ", "))
+	s.recordAction(ctx, in.Written, fsm.AuditRestore, strings.Join(change.Restore.Volumes, ", "))
 	a := &answer[apitype.VolumeRestore]{Index: done.Index}
 	s.readState(func(p *stateReader) {
 		for _, r := range p.v.Restores() { // the last one, since a volume has one restore at a time
@@ -173,7 +172,7 @@ func (s *Server) cancelRestore(ctx context.Context, in *cancelRestoreInput) (_ *
 	cmd := fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeAbort, Transfer: in.ID}}
 	done, err := s.submitCommand(ctx, in.Written, cmd, "Cancelled the restore; "+in.Volume+" is unchanged")
 	if err == nil {
-		s.recordAction(ctx, in.Written, audit.CancelRestore, in.Volume)
+		s.recordAction(ctx, in.Written, fsm.AuditCancelRestore, in.Volume)
 	}
 	return done, err
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/wire/repostate"
@@ -31,7 +30,7 @@ func (s *Server) cancelBackup(ctx context.Context, in *cancelBackupInput) (_ *an
 	cmd := fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupStop, Path: set.Path}}
 	done, err := s.submitCommand(ctx, in.Written, cmd, "Cancelled the runs of "+set.Path+". Its schedule and its complete backups stay.")
 	if err == nil {
-		s.recordAction(ctx, in.Written, audit.CancelBackup, set.Path)
+		s.recordAction(ctx, in.Written, fsm.AuditCancelBackup, set.Path)
 	}
 	return done, err
 }

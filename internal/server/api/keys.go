@@ -5,7 +5,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -77,7 +76,7 @@ func (s *Server) removeLock(ctx context.Context, in *Written) (*answer[apitype.D
 func (s *Server) unlockSecrets(ctx context.Context, in *unlockInput) (*answer[apitype.Done], error) {
 	done, err := s.changeKeys("the cluster is unlocked", func(k Keys) error { return k.Unlock(ctx, in.Body.Code) })
 	if err == nil {
-		s.recordAction(ctx, Written{By: in.By}, audit.Unlock, "")
+		s.recordAction(ctx, Written{By: in.By}, fsm.AuditUnlock, "")
 	}
 	return done, err
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/risk"
 )
 
@@ -30,7 +29,7 @@ func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[api
 			return nil, err
 		}
 		if !in.DryRun {
-			s.recordAction(ctx, Written{By: in.By}, audit.Repair, in.Name)
+			s.recordAction(ctx, Written{By: in.By}, fsm.AuditRepair, in.Name)
 		}
 		if home.Body.ID != s.cfg.Self.ID {
 			return nil, redirectToNode(ctx, "the volume", &home.Body)

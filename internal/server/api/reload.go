@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/fsm/audit"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/cmdline"
 	"github.com/selfware/selfware/internal/base/paths"
 	"github.com/selfware/selfware/tree"
@@ -60,7 +60,7 @@ func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[api
 	if !requestInfoOf(ctx).here {
 		err := s.checkReloadsHere(ctx, path)
 		if err == nil || errors.As(err, new(*nodeRedirect)) {
-			s.recordAction(ctx, Written{By: in.By}, audit.Reload, path)
+			s.recordAction(ctx, Written{By: in.By}, fsm.AuditReload, path)
 		}
 		if err != nil {
 			return nil, err

@@ -11,7 +11,6 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/syntax/schedule"
 	"github.com/selfware/selfware/internal/wire/repostate"
 	"github.com/selfware/selfware/spec"
@@ -59,7 +58,7 @@ func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[apitype
 		return nil, err
 	}
 	if isBackup {
-		s.recordAction(ctx, in.Written, audit.RunBackup, set.Path)
+		s.recordAction(ctx, in.Written, fsm.AuditRunBackup, set.Path)
 	}
 	var a answer[apitype.JobRun]
 	a.Index = s.readState(func(p *stateReader) {

@@ -9,7 +9,6 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/brokenlink"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
@@ -168,7 +167,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
 	if n.State == fsm.NodeDown {
 		st.LostAt = n.Since
 	}
-	st.BrokenLink = p.leader != "" && brokenlink.Affects(n, p.gossiping, p.now)
+	st.BrokenLink = p.leader != "" && problems.HasBrokenLink(n, p.gossiping, p.now)
 	if n.State != fsm.NodeAlive {
 		return st
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/fsm/sitestatus"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/relay"
@@ -86,7 +85,7 @@ func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[
 	cmd := fsm.Command{Type: fsm.TypeSites, Sites: &fsm.SitesChange{Renew: host}}
 	done, err := s.submitCommand(ctx, in.Written, cmd, "a new certificate for "+host+" is being ordered; `selfware-node urls` shows the result")
 	if err == nil {
-		s.recordAction(ctx, in.Written, audit.Renew, host)
+		s.recordAction(ctx, in.Written, fsm.AuditRenew, host)
 	}
 	return done, err
 }

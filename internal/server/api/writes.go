@@ -10,7 +10,6 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/fsm/audit"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/preview"
@@ -270,7 +269,7 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 		return volumes.addToAnswer(cmp.Or(describeTurns(verb, in.Body.Path, r.Decisions), s.describeResult(r, what)), in.Body)
 	})
 	if err == nil && verb == "move" && !namesCaller { // it has begun or cancelled a move of volumes
-		s.recordAction(ctx, in.Written, audit.Move, in.Body.Path)
+		s.recordAction(ctx, in.Written, fsm.AuditMove, in.Body.Path)
 	}
 	if err == nil && operation.TakesGroup {
 		done.Body.Siblings = s.siblingsRestartedWith(in.Body.Path)
@@ -374,7 +373,7 @@ func (s *Server) transferLeadership(ctx context.Context, in *transferInput) (*an
 	if in.Body != nil {
 		to = in.Body.To
 	}
-	s.recordAction(ctx, Written{By: in.By}, audit.Transfer, message.Clip(to, tree.MaxWhy)) // afterwards this node cannot write to the log
+	s.recordAction(ctx, Written{By: in.By}, fsm.AuditTransfer, message.Clip(to, tree.MaxWhy)) // afterwards this node cannot write to the log
 	if err := s.cluster.Transfer(ctx, to); err != nil {
 		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}

@@ -19,7 +19,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/pipenet"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/wire/plan"
@@ -53,7 +53,7 @@ type testNode struct {
 	notRoot atomic.Bool
 
 	mu       sync.Mutex
-	listener *pipenet.Listener
+	listener *netconn.PipeListener
 	users    func() ([]string, error)
 	// onSend may change or delay a piece of a stream of blocks, or end the stream. It gets the piece's offset.
 	onSend func(ctx context.Context, offset int, data []byte) error
@@ -133,7 +133,7 @@ func (n *testNode) measureDisk() (Disk, error) {
 func (n *testNode) start() {
 	s, err := New(n.config())
 	check(n.c.t, err)
-	listener := pipenet.NewListener()
+	listener := netconn.NewPipeListener()
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		id := r.RemoteAddr
 		SetCaller(r.Header, Caller{ID: id, Worker: id[0] == 'w'})
@@ -216,7 +216,7 @@ type namedConn struct {
 func (c namedConn) RemoteAddr() net.Addr { return &net.UnixAddr{Name: c.caller} }
 
 func (n *testNode) dialAs(caller string) (net.Conn, error) {
-	var listener *pipenet.Listener
+	var listener *netconn.PipeListener
 	n.change(func() { listener = n.listener })
 	near, far := net.Pipe()
 	if listener.Deliver(context.Background(), namedConn{Conn: far, caller: caller}) != nil {

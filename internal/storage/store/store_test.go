@@ -19,7 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/base/pipenet"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/wire/plan"
 )
@@ -132,7 +132,7 @@ func TestRunEndsRequests(t *testing.T) {
 
 // serveOnPipes returns a client whose requests come from a voter.
 func serveOnPipes(t *testing.T, handle http.HandlerFunc) *Client {
-	n := &testNode{c: &testCluster{t: t}, listener: pipenet.NewListener()}
+	n := &testNode{c: &testCluster{t: t}, listener: netconn.NewPipeListener()}
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		SetCaller(r.Header, Caller{ID: "n1"})
 		handle(w, r)

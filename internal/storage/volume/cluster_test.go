@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/linux"
-	"github.com/selfware/selfware/internal/base/pipenet"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/wire/plan"
 	"github.com/selfware/selfware/tree"
@@ -56,7 +56,7 @@ type testNode struct {
 
 	mu               sync.Mutex
 	m                *Manager
-	listener         *pipenet.Listener
+	listener         *netconn.PipeListener
 	inUse            bool
 	free, freeInodes int64
 	lacks            error
@@ -142,7 +142,7 @@ func (n *testNode) start() {
 	m.syncData, m.settleTime = n.syncData, testSettleTime
 	m.prepareSnapshot = n.prepareSnapshot
 	ctx, cancel := context.WithCancel(context.Background())
-	listener := pipenet.NewListener()
+	listener := netconn.NewPipeListener()
 	server := &http.Server{
 		BaseContext: func(net.Listener) context.Context { return ctx },
 		Handler: m.Handler(func(r *http.Request) Caller {
@@ -225,7 +225,7 @@ func (n *testNode) follow(p sentPlan) {
 }
 
 func (n *testNode) dial(ctx context.Context, caller string) (net.Conn, error) {
-	var l *pipenet.Listener
+	var l *netconn.PipeListener
 	n.set(func() { l = n.listener })
 	client, server := net.Pipe()
 	if l.Deliver(ctx, namedConn{server, caller}) != nil {

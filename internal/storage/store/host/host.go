@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/pipenet"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/storage/store"
 )
@@ -63,7 +63,7 @@ type Config struct {
 // Host runs the store of one node. Its methods may be called concurrently.
 type Host struct {
 	cfg    Config
-	local  *pipenet.Listener
+	local  *netconn.PipeListener
 	client *store.Client
 
 	// A request receives the running store from offers. If none runs, runStores receives from demand instead.
@@ -106,7 +106,7 @@ type instance struct {
 // New returns a host. It touches no disk.
 func New(cfg Config) *Host {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	h := &Host{cfg: cfg, local: pipenet.NewListener(), offers: make(chan offer), demand: make(chan struct{}), reportWanted: make(chan struct{}, 1)}
+	h := &Host{cfg: cfg, local: netconn.NewPipeListener(), offers: make(chan offer), demand: make(chan struct{}), reportWanted: make(chan struct{}, 1)}
 	h.storeGone, h.used.wake = make(chan struct{}, 1), make(chan struct{}, 1)
 	h.client = store.NewClient(h.DialLocal)
 	return h

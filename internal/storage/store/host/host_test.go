@@ -21,7 +21,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/keys"
-	"github.com/selfware/selfware/internal/base/pipenet"
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/storage/store"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/wire/claim"
@@ -135,7 +135,7 @@ func (c authenticated) ByToken() bool { return c.byToken }
 type rig struct {
 	*Host
 	t     *testing.T
-	peers *pipenet.Listener
+	peers *netconn.PipeListener
 	stop  func()
 }
 
@@ -155,7 +155,7 @@ func newRigOfNode(t *testing.T, nodeID, dir, dataDir string, services Services) 
 		DataDir:   dataDir,
 		SocketDir: sockets, Node: fakeNode{}, HasKeys: func() bool { return true },
 	})
-	g := &rig{Host: h, t: t, peers: pipenet.NewListener()}
+	g := &rig{Host: h, t: t, peers: netconn.NewPipeListener()}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { h.Run(ctx, g.peers, services) })

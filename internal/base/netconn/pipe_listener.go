@@ -1,4 +1,4 @@
-package pipenet
+package netconn
 
 import (
 	"context"
@@ -6,21 +6,22 @@ import (
 	"sync"
 )
 
-// Listener is a net.Listener that accepts the connections that are passed to Deliver.
-type Listener struct {
+// PipeListener is a net.Listener that accepts the connections that are passed to Deliver, such as those of
+// net.Pipe. A node reaches its own store through it, and tests use it to run servers without sockets.
+type PipeListener struct {
 	conns     chan net.Conn
 	closed    chan struct{}
 	closeOnce sync.Once
 }
 
-// NewListener returns an open Listener.
-func NewListener() *Listener {
-	return &Listener{conns: make(chan net.Conn), closed: make(chan struct{})}
+// NewPipeListener returns an open PipeListener.
+func NewPipeListener() *PipeListener {
+	return &PipeListener{conns: make(chan net.Conn), closed: make(chan struct{})}
 }
 
 // Deliver waits until Accept has taken the server's end of a connection. It returns net.ErrClosed if the listener is closed
 // first, and the error of ctx if ctx ends first.
-func (l *Listener) Deliver(ctx context.Context, conn net.Conn) error {
+func (l *PipeListener) Deliver(ctx context.Context, conn net.Conn) error {
 	select {
 	case l.conns <- conn:
 		return nil
@@ -32,7 +33,7 @@ func (l *Listener) Deliver(ctx context.Context, conn net.Conn) error {
 }
 
 // Accept implements net.Listener.
-func (l *Listener) Accept() (net.Conn, error) {
+func (l *PipeListener) Accept() (net.Conn, error) {
 	select {
 	case conn := <-l.conns:
 		return conn, nil
@@ -42,10 +43,10 @@ func (l *Listener) Accept() (net.Conn, error) {
 }
 
 // Close implements net.Listener. It leaves the accepted connections open.
-func (l *Listener) Close() error {
+func (l *PipeListener) Close() error {
 	l.closeOnce.Do(func() { close(l.closed) })
 	return nil
 }
 
 // Addr implements net.Listener.
-func (*Listener) Addr() net.Addr { return &net.UnixAddr{Net: "pipe", Name: "pipe"} }
+func (*PipeListener) Addr() net.Addr { return &net.UnixAddr{Net: "pipe", Name: "pipe"} }
