@@ -267,7 +267,7 @@ func (k *completer) commandsOrArgs() []string {
 
 // valuesOfKind returns the values for a placeholder in the help of a command, such as NODE.
 func (k *completer) valuesOfKind(kind string) []string {
-	switch kind {
+	switch firstAlternative(kind) {
 	case "FROM", "TO":
 		return k.revisionNumbers()
 	case "NODE":
@@ -278,13 +278,13 @@ func (k *completer) valuesOfKind(kind string) []string {
 		return k.treePaths(false)
 	case "NAME":
 		return k.grantNames()
-	case "VOLUME", "VOLUME|BACKUP":
+	case "VOLUME":
 		return k.volumeNames()
 	case "SECRET":
 		return k.secretNames()
 	case "FILE", "TREE.yaml", "DIR", "OTHER-DIR":
 		return []string{":files"}
-	case "bash|zsh|fish":
+	case "bash":
 		return strings.Split(kind, "|")
 	}
 	return nil

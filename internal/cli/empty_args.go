@@ -12,7 +12,7 @@ import (
 
 var (
 	// pathArguments are the words in an ArgsUsage that stand for a tree or for something in it, and pathFlags take such a value.
-	pathArguments = []string{"PATH", "TREE", "VOLUME", "VOLUME|BACKUP", "SECRET"}
+	pathArguments = []string{"PATH", "TREE", "VOLUME", "SECRET"}
 	pathFlags     = []string{"path", "logs", "tree", "into", "lose"}
 	// textFlags take any text.
 	textFlags = []string{"message", "why", "grep"}
@@ -50,7 +50,7 @@ func (a *argParser) checkArgsNotEmpty() error {
 			arg, _, _ = strings.Cut(arg, "=") // a file may follow
 		}
 		check := emptyname.CheckName
-		if slices.Contains(pathArguments, kind) {
+		if slices.Contains(pathArguments, firstAlternative(kind)) {
 			check = emptyname.CheckPath
 		}
 		if err := check(kind, arg); err != nil {
@@ -58,4 +58,10 @@ func (a *argParser) checkArgsNotEmpty() error {
 		}
 	}
 	return nil
+}
+
+// firstAlternative returns VOLUME for a placeholder such as VOLUME|BACKUP, and other placeholders unchanged.
+func firstAlternative(placeholder string) string {
+	first, _, _ := strings.Cut(placeholder, "|")
+	return first
 }
