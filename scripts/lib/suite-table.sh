@@ -29,9 +29,12 @@ not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.s
 scripts="scripts $not_runners"
 core='tree supervisor'
 shared='internal/syntax internal/treeinfo internal/wire'
-cluster="$core placement fsm cluster gossip node internal/node internal/agent internal/decide $shared internal/test/lab"
-processes='internal/process internal/base'
-commands='cmd api view internal/problems internal/preview fsm/naming fsm/sitestatus internal/cli internal/server internal/risk fsm/eventcode internal/relay/heldport internal/storage/mirror/status internal/process/usage internal/remote'
+cluster="$core placement fsm cluster gossip node internal/node internal/agent internal/decide $shared internal/storage/mirror/steps
+	internal/test/lab"
+processes='internal/process internal/base internal/wire/*stream/* internal/wire/nodereport internal/remote/download internal/remote/ssh
+	supervisor/internal'
+commands='cmd api view internal/cli internal/server internal/remote internal/problems internal/preview internal/risk
+	fsm/naming fsm/sitestatus fsm/eventcode internal/relay/heldport internal/storage/mirror/status internal/process/usage'
 images='internal/network internal/storage internal/leader internal/remote internal/test/imagetest'
 importer="internal/compose internal/importer $shared spec"
 mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
@@ -77,8 +80,9 @@ suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python
 suite test-network 8 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
 	"$cluster $images internal/relay internal/process internal/test/nettest"
 suite verdicts 1 '' 'internal/decide/verdict internal/base/site' scripts/go-test.sh ./internal/decide/verdict -seeds 1000
-suite test-https 7 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict internal/base $shared internal/test/httpstest"
-suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/base internal/test/sshtest"
+suite test-https 7 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict $processes $shared
+	internal/problems internal/test/httpstest"
+suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access $processes internal/test/sshtest"
 app_row() {
 	suite "test-app/$1" "$2" \
 		"$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring
