@@ -141,18 +141,43 @@ func (s *survey) describeLatestBackup(volume fsm.Volume) string {
 	return "it has no copy"
 }
 
-// restoreRemedies returns the command that restores a volume, if it has a copy on a running node or may have a snapshot.
-func (s *survey) restoreRemedies(volume fsm.Volume) []view.Remedy {
+// usableBackup is the latest backup of a volume that can be restored now.
+type usableBackup struct {
+	at tree.WallTime
+	// nodeName is the running node that has the copy. It is empty for a snapshot in the repository.
+	nodeName string
+}
+
+// findUsableBackup returns the copy of a volume on a running node, or else the snapshot of its last successful run.
+func (s *survey) findUsableBackup(volume fsm.Volume) (usableBackup, bool) {
 	c, hasCopy := s.v.BackupOf(volume)
 	holder := s.v.Roster().Node(c.Node)
+	if hasCopy && !c.HasReplacedData(volume) && holder != nil && holder.State == fsm.NodeAlive {
+		return usableBackup{at: c.At, nodeName: c.NodeName}, true
+	}
+	set, hasSet := s.v.BackupSetOf(volume.Name)
+	job := s.v.BackupJob(set.Path)
+	if !hasSet || set.Settings.To == "" || job.LastSuccess == 0 || job.LastSuccess < volume.Created {
+		return usableBackup{}, false
+	}
+	return usableBackup{at: job.LastSuccess - tree.WallTime(job.LastDuration.Milliseconds())}, true
+}
+
+// restoreRemedies returns the command that restores a volume. If no backup is known, it returns the command that looks into
+// the repository, which may have a snapshot from a failed run or from another cluster.
+func (s *survey) restoreRemedies(volume fsm.Volume) []view.Remedy {
+	backup, exists := s.findUsableBackup(volume)
+	_, hasCopy := s.v.BackupOf(volume)
 	set, hasSet := s.v.BackupSetOf(volume.Name)
 	switch {
-	case hasCopy && !c.HasReplacedData(volume) && holder != nil && holder.State == fsm.NodeAlive:
-		text := fmt.Sprintf("Restore its backup on %s, which is %s old; the later changes are lost", c.NodeName, view.Span(s.Now.Sub(c.At.Time())))
+	case backup.nodeName != "":
+		text := fmt.Sprintf("Restore its backup on %s, which is %s old; the later changes are lost", backup.nodeName, view.Span(s.Now.Sub(backup.at.Time())))
 		return []view.Remedy{commandRemedy(text, "volumes restore", volume.Name)}
-	case !hasCopy && s.v.IsGivenUp(volume.Name, 0) && s.v.BackupJob(set.Path).LastSuccess < volume.Created: // any snapshot belongs to an earlier instance
-	case hasSet && set.Settings.To != "":
+	case exists:
 		return []view.Remedy{commandRemedy("Restore its latest backup from the repository; the later changes are lost", "volumes restore", volume.Name)}
+	case !hasCopy && s.v.IsGivenUp(volume.Name, 0): // any snapshot belongs to an earlier instance
+	case hasSet && set.Settings.To != "":
+		return []view.Remedy{commandRemedy("No backup of the volume is known to have succeeded; see whether the repository has one", "volumes backups", volume.Name)}
 	}
 	return nil
 }

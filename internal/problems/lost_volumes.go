@@ -2,6 +2,7 @@ package problems
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
@@ -24,7 +25,7 @@ func (w *treeWalk) checkVolumeHome(c core.Inspected, volume volumestatus.Status)
 	if mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader) {
 		return nil
 	}
-	if w.isRestoredWithItsPool(c, volume) {
+	if w.isReportedWithItsPool(c, volume) {
 		return w.addLostInstance(c, volume)
 	}
 	f := w.addFinding(view.VolumeUnavailable, volume.Name, view.Act, c.Since(), func(f *finding) {
@@ -48,18 +49,57 @@ func (w *treeWalk) checkVolumeHome(c core.Inspected, volume volumestatus.Status)
 	return f
 }
 
-// lostInstances describes the named instances of a tree that can be restored together after the loss of their node.
+// lostInstances describes the volumes that the named instances of a tree had on a lost node.
 type lostInstances struct {
-	pools []string
-	// oldest is the instant of the oldest copy on a running node, or 0.
-	oldest tree.WallTime
+	// saved counts the volumes with a backup, savedPools has their pools, and oldest is the instant of the oldest backup.
+	saved      int
+	savedPools []string
+	oldest     tree.WallTime
+	// unsaved has the names of the volumes without a backup.
+	unsaved []string
 }
 
-// isRestoredWithItsPool reports whether c is a named instance for whose lost volume a backup is the best way on. A mirror, a
-// shared volume and a copy that was left in a store each have advice of their own.
-func (w *treeWalk) isRestoredWithItsPool(c core.Inspected, volume volumestatus.Status) bool {
+// isReportedWithItsPool reports whether c is a named instance whose lost volume belongs in the one finding for all names. A
+// mirror, a shared volume and a copy that was left in a store each have advice of their own.
+func (w *treeWalk) isReportedWithItsPool(c core.Inspected, volume volumestatus.Status) bool {
 	hasOrphan := slices.ContainsFunc(w.r.Stores.Orphans, func(o diskreport.OrphanedCopy) bool { return o.Volume == volume.Name })
-	return c.Named() && volume.Group == nil && !volume.Mirror.HasImage() && !hasOrphan && len(w.restoreRemedies(volume.Volume)) > 0
+	return c.Named() && volume.Group == nil && !volume.Mirror.HasImage() && !hasOrphan
+}
+
+// countLostVolumes adds the volumes that c has on a node to lost.
+func (w *treeWalk) countLostVolumes(lost *lostInstances, c core.Inspected, home string) {
+	for _, name := range w.v.VolumesByPath()[c.Path()] {
+		volume := w.volumes.Find(name)
+		if !volume.Exists() || volume.Home != home || !w.isReportedWithItsPool(c, volume) {
+			continue
+		}
+		backup, exists := w.findUsableBackup(volume.Volume)
+		if !exists {
+			lost.unsaved = append(lost.unsaved, name)
+			continue
+		}
+		lost.saved++
+		lost.oldest = min(cmp.Or(lost.oldest, backup.at), backup.at)
+		if !slices.Contains(lost.savedPools, c.Pool()) {
+			lost.savedPools = append(lost.savedPools, c.Pool())
+		}
+	}
+}
+
+// describeBackups says how many of the volumes have a backup, and which have none.
+func (lost *lostInstances) describeBackups() string {
+	if len(lost.unsaved) == 0 {
+		return "each volume has a backup"
+	}
+	missing := "no backup is known for " + textutil.ShortList(lost.unsaved)
+	if lost.saved == 0 {
+		return missing
+	}
+	verb := "have"
+	if lost.saved == 1 {
+		verb = "has"
+	}
+	return fmt.Sprintf("%s of %s volumes %s a backup, but %s", textutil.Number(lost.saved), textutil.Number(lost.saved+len(lost.unsaved)), verb, missing)
 }
 
 // addLostInstance adds c to the one finding about the named instances of its tree that were on the home of a volume.
@@ -70,14 +110,9 @@ func (w *treeWalk) addLostInstance(c core.Inspected, volume volumestatus.Status)
 		f.singular, f.plural = "waits for its data on "+home, "wait for their data on "+home
 	}).addSubject(c.Path())
 	lost := &f.lostInstances
-	if !slices.Contains(lost.pools, c.Pool()) {
-		lost.pools = append(lost.pools, c.Pool())
-	}
-	if len(lost.pools) > 1 {
+	w.countLostVolumes(lost, c, volume.Home)
+	if f.Path != c.Pool() {
 		f.Path = w.name
-	}
-	if backup, exists := w.v.BackupOf(volume.Volume); exists {
-		lost.oldest = min(cmp.Or(lost.oldest, backup.At), backup.At)
 	}
 	f.Cause, f.Remedies = "the current copies are on an earlier node named "+home+", which is not in this cluster", nil
 	if mayReturn {
@@ -90,12 +125,28 @@ func (w *treeWalk) addLostInstance(c core.Inspected, volume volumestatus.Status)
 		}
 		f.addRemedies(w.returnRemedy(volume.Home, home))
 	}
-	text := "Restore their latest backups"
-	if lost.oldest != 0 {
-		text += ", which are up to " + view.Span(w.Now.Sub(lost.oldest.Time())) + " old"
+	f.Cause += "; " + lost.describeBackups()
+	if lost.saved > 0 {
+		text := "Restore the latest backups, which are up to " + view.Span(w.Now.Sub(lost.oldest.Time())) + " old; the later changes are lost"
+		f.addRemedies(view.Remedy{Text: text, Command: cmdline.FormatWithFlags("volumes restore", lost.savedPools, "--lost-node="+home)})
 	}
-	f.addRemedies(view.Remedy{Text: text + "; the later changes are lost", Command: cmdline.FormatWithFlags("volumes restore", lost.pools, "--lost-node="+home)})
+	if len(lost.unsaved) > 0 {
+		w.offerWaysWithoutBackup(f, lost.unsaved, mayReturn)
+	}
 	return f
+}
+
+// offerWaysWithoutBackup adds the commands for the first of some lost volumes that have no backup. Each takes only one volume.
+func (s *survey) offerWaysWithoutBackup(f *finding, volumes []string, homeMayReturn bool) {
+	first, from := volumes[0], len(f.Remedies)
+	f.addRemedies(s.restoreRemedies(s.volumes.Find(first).Volume)...)
+	s.offerOrphanedCopies(f, first, homeMayReturn)
+	f.addRemedies(replaceVolumeRemedies(first)...)
+	if len(volumes) > 1 {
+		for i := from; i < len(f.Remedies); i++ {
+			f.Remedies[i].Text += " (for each volume without a backup)"
+		}
+	}
 }
 
 // describeLostVolumes sets the headline, the cause and the remedies of a finding about f.volumes, which c waits for.

@@ -82,13 +82,11 @@ func (s *survey) summarySentence() string {
 	}
 	verdict := cmp.Or(strings.Join(todo, ", "), "All right")
 	nodesUp := textutil.LargeCount(s.Nodes, "node is up", "nodes are up")
-	runs := fmt.Sprintf("%s of %s. %s", textutil.Number(s.Running), textutil.LargeCount(s.Children, "child runs", "children run"), nodesUp)
+	runs := s.describeRunningCount() + ". " + nodesUp
 	switch {
 	case s.r.NoLeader:
 		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, view.Span(s.Age), textutil.Number(s.Running), textutil.LargeCount(s.Children, "child ran", "children ran"))
-	case s.Unreachable > 0:
-		runs = fmt.Sprintf("%s of %s, and %s. %s", textutil.Number(s.Running-s.Unreachable), textutil.LargeCount(s.Children, "child runs", "children run"),
-			textutil.LargeCount(s.Unreachable, "is on a suspect node", "are on a suspect node"), nodesUp)
+	case s.Unreachable > 0: // the count says all that is known
 	case todo == nil && s.Running < s.Children:
 		verdict = "Nothing to act on"
 	case s.Children == 0:
@@ -102,4 +100,20 @@ func (s *survey) summarySentence() string {
 // rankOf returns the position of a severity in the list of problems.
 func rankOf(s view.Severity) int {
 	return slices.Index([]view.Severity{view.Act, view.Watch, view.Note}, s)
+}
+
+// describeRunningCount says how many workers run, and how many are asleep or on a suspect node.
+func (s *survey) describeRunningCount() string {
+	text := textutil.Number(s.Running-s.Unreachable-s.asleep) + " of " + textutil.LargeCount(s.Children, "child runs", "children run")
+	var others []string
+	if s.asleep > 0 {
+		others = append(others, textutil.LargeCount(s.asleep, "is asleep", "are asleep"))
+	}
+	if s.Unreachable > 0 {
+		others = append(others, textutil.LargeCount(s.Unreachable, "is on a suspect node", "are on a suspect node"))
+	}
+	if len(others) == 0 {
+		return text
+	}
+	return text + ", and " + textutil.AndList(others)
 }

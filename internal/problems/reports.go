@@ -47,6 +47,8 @@ type Reports struct {
 	Differed map[string]string
 	Nodes    map[string]NodeReport
 	Stores   view.StoreReport
+	// Sleep has the runs that have been asleep on each node, sorted by path. Only Overview.Sentence depends on it.
+	Sleep map[string][]nodereport.Sleep
 }
 
 // NodeReport is what only a node itself measures.

@@ -47,6 +47,7 @@ type survey struct {
 	reserved    map[string]reservationCounts // by node id
 	pinned      bool                         // a child cannot run on just any node with room
 	explained   int
+	asleep      int // the part of Running that has no process
 	maxDowntime time.Duration
 	history     []tree.Decision // a buffer
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm/naming"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -174,6 +175,8 @@ func (w *treeWalk) checkRunningWorker(c core.Inspected, in supervisorScope) {
 		w.Running++
 		if w.r.IsSuspect(w.v.Roster().Node(c.Node())) {
 			w.Unreachable++
+		} else if nodereport.FindSleep(w.r.Sleep[c.Node()], c.Path(), uint64(c.Epoch())).IsAsleep() {
+			w.asleep++
 		}
 	}
 	w.checkReadiness(c)

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/cli/connect"
+	"github.com/selfware/selfware/internal/cli/show"
 	"github.com/selfware/selfware/internal/cli/treefile"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -64,7 +65,11 @@ func (d deployedTrees) listNewLinks(urls []apitype.URL) (links []string) {
 	for _, u := range urls {
 		previous := d[tree.TreeName(u.Path)]
 		wasServed := slices.ContainsFunc(previous.Routes(), func(r site.Route) bool { return r.URL.String() == u.URL })
-		if !wasServed && u.RedirectTo == "" {
+		switch {
+		case wasServed || u.RedirectTo != "":
+		case show.IsLinkOfPool(u.Link):
+			links = append(links, show.ReadableLink(u.Link)+" for one of the names")
+		default:
 			links = append(links, u.Link)
 		}
 	}

@@ -21,8 +21,9 @@ func TestAdviceIsGivenForNewURLsAndEndedBackups(t *testing.T) {
 		{Path: "shop/web", URL: "https://www.shop.test", Link: "redirect", RedirectTo: "https://shop.test"},
 		{Path: "shop/web", URL: "https://shop.test/api", Link: "new path"},
 		{Path: "blog/web", URL: "https://blog.test", Link: "new tree"},
+		{Path: "blog/pool", URL: "https://$(SELFWARE_INSTANCE).blog.test", Link: "https://$(SELFWARE_INSTANCE).blog.test"},
 	})
-	if !slices.Equal(links, []string{"new path", "new tree"}) {
+	if !slices.Equal(links, []string{"new path", "new tree", "https://NAME.blog.test for one of the names"}) {
 		t.Errorf("the new links are %q", links)
 	}
 	if deployed.repeatsBackupAdvice(treefile.ParseAll([]string{web})) {

@@ -204,3 +204,13 @@ func TestLiving(t *testing.T) {
 		}
 	}
 }
+
+func TestURLOfAPoolIsNotOfferedAsALink(t *testing.T) {
+	got := new(devCluster).describeURLs([]apitype.URL{
+		{Path: "saas/web", Link: "http://saas.localhost:7080"},
+		{Path: "saas/tenants", Link: "http://$(SELFWARE_INSTANCE).saas.localhost:7080"},
+	})
+	if want := "Open http://saas.localhost:7080\nsaas/tenants serves each name at http://NAME.saas.localhost:7080\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

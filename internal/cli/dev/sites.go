@@ -29,9 +29,13 @@ func (d *devCluster) setSitePorts(ctx context.Context) {
 // describeURLs says at which URLs a visitor can open the trees, or returns "".
 func (d *devCluster) describeURLs(urls []apitype.URL) string {
 	var links []string
-	hint := ""
+	pools, hint := "", ""
 	for _, u := range urls {
-		if u.RedirectTo == "" {
+		switch {
+		case u.RedirectTo != "":
+		case show.IsLinkOfPool(u.Link):
+			pools += show.DescribeLinks(u.Path, []string{u.Link}) + "\n"
+		default:
 			links = append(links, u.Link)
 		}
 		if u.Certificate != nil && u.Certificate.Issuer == site.PrivateCA {
@@ -39,7 +43,7 @@ func (d *devCluster) describeURLs(urls []apitype.URL) string {
 		}
 	}
 	if len(links) == 0 {
-		return ""
+		return pools + hint
 	}
-	return "Open " + show.Clean(strings.Join(links, ", ")) + "\n" + hint
+	return "Open " + show.Clean(strings.Join(links, ", ")) + "\n" + pools + hint
 }

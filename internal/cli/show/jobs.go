@@ -94,9 +94,9 @@ func describeRunningCount(children []apitype.ChildStatus) string {
 			}
 		}
 	}
-	text := fmt.Sprintf("%d of %s running", running, textutil.Count(workers, "child", "children"))
+	text := fmt.Sprintf("%d of %s running", running-asleep, textutil.Count(workers, "child", "children"))
 	if asleep > 0 {
-		text += fmt.Sprintf(" (%d asleep)", asleep)
+		text += fmt.Sprintf(", %d asleep", asleep)
 	}
 	switch {
 	case jobs == 0:

@@ -149,7 +149,7 @@ func DeployedURLs(out, warnings io.Writer, urls []apitype.URL, isChanged func(ch
 	for _, u := range urls[:min(len(urls), maxDeployedURLs)] {
 		switch c := u.Certificate; {
 		case c != nil && c.Expires.IsZero() && c.Error == "":
-			fmt.Fprintln(warnings, Clean("warning: "+u.URL+" has no certificate yet; `selfware-node urls` shows when it has one"))
+			fmt.Fprintln(warnings, Clean("warning: "+ReadableLink(u.URL)+" has no certificate yet; `selfware-node urls` shows when it has one"))
 		case u.RedirectTo == "" && (c == nil || !c.Expires.IsZero()):
 			warnIfFailing(warnings, u)
 			if isChanged(u.Path) {
@@ -158,7 +158,7 @@ func DeployedURLs(out, warnings io.Writer, urls []apitype.URL, isChanged func(ch
 		}
 	}
 	for _, child := range slices.Sorted(maps.Keys(links)) {
-		fmt.Fprintln(out, Clean(child+" is at "+textutil.AndList(links[child])))
+		fmt.Fprintln(out, DescribeLinks(child, links[child]))
 	}
 	faults := describeCertificateFaults(urls, now)
 	for _, text := range faults[:min(len(faults), maxDeployedURLs)] {
@@ -166,12 +166,26 @@ func DeployedURLs(out, warnings io.Writer, urls []apitype.URL, isChanged func(ch
 	}
 }
 
+// IsLinkOfPool reports whether a link stands for one link for each name of a pool, so that nobody can open it as it is.
+func IsLinkOfPool(link string) bool { return strings.Contains(link, site.NameVariable) }
+
+// ReadableLink replaces the variable in the link of a named pool with NAME.
+func ReadableLink(link string) string { return strings.ReplaceAll(link, site.NameVariable, "NAME") }
+
+// DescribeLinks says where a child can be reached.
+func DescribeLinks(child string, links []string) string {
+	if slices.ContainsFunc(links, IsLinkOfPool) {
+		return Clean(child + " serves each name at " + ReadableLink(textutil.AndList(links)))
+	}
+	return Clean(child + " is at " + textutil.AndList(links))
+}
+
 func warnIfFailing(w io.Writer, u apitype.URL) {
 	switch {
 	case u.Down:
-		fmt.Fprintln(w, Clean("warning: "+u.Link+" is down, because no instance of "+u.Path+" is ready"))
+		fmt.Fprintln(w, Clean("warning: "+ReadableLink(u.Link)+" is down, because no instance of "+u.Path+" is ready"))
 	case u.Requests > 0 && u.Errors == u.Requests:
-		fmt.Fprintln(w, Clean("warning: all requests of the last minute to "+u.Link+" have failed; `selfware-node urls` shows whether that goes on"))
+		fmt.Fprintln(w, Clean("warning: all requests of the last minute to "+ReadableLink(u.Link)+" have failed; `selfware-node urls` shows whether that goes on"))
 	}
 }
 

@@ -45,3 +45,20 @@ func TestDeployNamesOnlyTheSitesThatItChanges(t *testing.T) {
 		t.Errorf("it prints %q and warns %q", &out, &warnings)
 	}
 }
+
+func TestDeployShowsTheURLOfAPoolWithoutItsVariable(t *testing.T) {
+	const link = "https://$(SELFWARE_INSTANCE).saas.test"
+	var out, warnings strings.Builder
+	urls := []apitype.URL{{Path: "saas/tenants", URL: link, Link: link, Down: true}}
+	DeployedURLs(&out, &warnings, urls, func(string) bool { return true }, time.Time{})
+	if out.String() != "saas/tenants serves each name at https://NAME.saas.test\n" || strings.Contains(warnings.String(), "$(") {
+		t.Errorf("it prints %q and warns %q", &out, &warnings)
+	}
+}
+
+func TestSleepersAreNotCountedAsRunning(t *testing.T) {
+	got := describeRunningCount([]apitype.ChildStatus{{Status: "running"}, {Status: "running", Asleep: true}})
+	if want := "1 of 2 children running, 1 asleep"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

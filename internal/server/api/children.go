@@ -28,7 +28,7 @@ func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[ap
 		return nil, err
 	}
 	l := childList{q: in.ChildQuery, words: strings.Fields(strings.ToLower(in.Filter)), usage: pageSource{s}.Usage(ctx, true)}
-	l.worst = worstSeverityByPath(s.cachedOverview(in.tree, s.monitoring.clusterUsage(ctx, false, otherNodeTimeout)).Problems)
+	l.worst = worstSeverityByPath(s.cachedOverview(in.tree, s.monitoring.clusterUsage(ctx, false, otherNodeTimeout), nil).Problems)
 	a, err := s.answerFromState(in.Asked, l.buildPage)
 	if err != nil {
 		return nil, err

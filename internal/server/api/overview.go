@@ -26,6 +26,7 @@ import (
 	"github.com/selfware/selfware/internal/problems"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/internal/relay/heldport"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -40,12 +41,16 @@ const (
 	minDiskWrites = 10
 )
 
-// overviewCache holds the most recent lists of problems. The key is the tree that the reader is
-// restricted to, or "".
+type overviewKey struct {
+	onlyTree string // the tree that the reader is restricted to, or ""
+	hasSleep bool
+}
+
+// overviewCache holds the most recent lists of problems.
 type overviewCache struct {
 	mu     sync.Mutex
 	at     time.Time
-	byTree map[string]view.Overview
+	lists  map[overviewKey]view.Overview
 	output outputCache
 }
 
@@ -68,7 +73,7 @@ func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[vi
 		s.overviews.at = time.Time{}
 		s.overviews.mu.Unlock()
 	}
-	o := s.Overview(ctx, requestInfoOf(ctx).rights)
+	o := s.overviewWithSleep(ctx, requestInfoOf(ctx).rights, s.monitoring.clusterSleep(ctx))
 	return &answer[view.Overview]{o.Index, o}, nil
 }
 
@@ -77,7 +82,12 @@ func (s *Server) getProblems(ctx context.Context, in *problemsInput) (*answer[vi
 // above. It is computed on demand, at most four times a second. Do not modify the result, and do not
 // call Overview within a View.
 func (s *Server) Overview(ctx context.Context, rights access.Rights) view.Overview {
-	o := s.cachedOverview(rights.Tree, s.monitoring.clusterUsage(ctx, false, otherNodeTimeout))
+	return s.overviewWithSleep(ctx, rights, nil)
+}
+
+// overviewWithSleep is Overview for people, whose summary counts the sleepers. Alerts and metrics do not ask the nodes for them.
+func (s *Server) overviewWithSleep(ctx context.Context, rights access.Rights, sleep map[string][]nodereport.Sleep) view.Overview {
+	o := s.cachedOverview(rights.Tree, s.monitoring.clusterUsage(ctx, false, otherNodeTimeout), sleep)
 	o.Problems = slices.Clone(o.Problems)
 	if rights.Role >= access.Operate {
 		s.addProgramOutput(ctx, o.Problems)
@@ -90,25 +100,27 @@ func (s *Server) Overview(ctx context.Context, rights access.Rights) view.Overvi
 	return o
 }
 
-func (s *Server) cachedOverview(onlyTree string, usages []apitype.NodeUsage) view.Overview {
+func (s *Server) cachedOverview(onlyTree string, usages []apitype.NodeUsage, sleep map[string][]nodereport.Sleep) view.Overview {
 	c := &s.overviews
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if time.Since(c.at) >= overviewMaxAge {
-		c.at, c.byTree = time.Now(), make(map[string]view.Overview)
+		c.at, c.lists = time.Now(), make(map[overviewKey]view.Overview)
 	}
-	o, ok := c.byTree[onlyTree]
+	key := overviewKey{onlyTree, len(sleep) > 0}
+	o, ok := c.lists[key]
 	if !ok {
 		k := s.stateWithoutLeader(Asked{Stale: true})
 		r, now := s.collectReports(k), s.clusterTime()
 		r.Tree, r.Nodes, r.Stores = onlyTree, nodeReports(usages), s.storeProblems(r.Leader, usages)
+		r.Sleep = sleep
 		s.machineFor(k).View(func(v fsm.View) {
 			if k != nil { // the last known state may be ahead of the replica
 				now = max(now, v.Clock()+r.Age)
 			}
 			o = problems.Summarize(v, r, now)
 		})
-		c.byTree[onlyTree] = o
+		c.lists[key] = o
 	}
 	return o
 }

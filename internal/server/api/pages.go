@@ -24,6 +24,7 @@ import (
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/server/web"
 	"github.com/selfware/selfware/internal/wire/nodereport"
+	"github.com/selfware/selfware/view"
 )
 
 // This file serves the dashboard to browsers, with the same host checks and the same rights as for all
@@ -233,10 +234,19 @@ func (s pageSource) Moment() web.Moment {
 	return web.Moment{Machine: s.machineFor(k), Now: s.clusterTime(), Reports: s.collectReports(k)}
 }
 
+func (s pageSource) Overview(ctx context.Context, rights access.Rights) view.Overview {
+	return s.overviewWithSleep(ctx, rights, s.monitoring.clusterSleep(ctx))
+}
+
 func (s pageSource) Usage(ctx context.Context, children bool) map[string]nodereport.Sample {
 	all := make(map[string]nodereport.Sample)
 	for _, u := range s.monitoring.clusterUsage(ctx, children, pageUsageWait) {
 		all[u.ID] = u.Sample
+	}
+	for id, list := range s.monitoring.clusterSleep(ctx) { // the counts then agree with the summary
+		sample := all[id]
+		sample.Sleep = list
+		all[id] = sample
 	}
 	return all
 }

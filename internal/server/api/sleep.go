@@ -125,6 +125,35 @@ func (m *monitoring) addSleep(ctx context.Context, children ...*apitype.ChildSta
 	}
 }
 
+// clusterSleep returns the result of ownSleep by node id. It asks only the nodes that have a worker with idle, and leaves out
+// those that do not answer in time. Do not call clusterSleep within a View.
+func (m *monitoring) clusterSleep(ctx context.Context) map[string][]nodereport.Sleep {
+	var nodes []fsm.Node
+	m.machineFor(m.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { nodes = listHostsOfSleepers(v) })
+	ctx, cancel := context.WithTimeout(ctx, otherNodeTimeout)
+	defer cancel()
+	byName, byID := m.collectSleep(ctx, nodes), make(map[string][]nodereport.Sleep)
+	for _, n := range nodes {
+		if list := byName[n.Name]; len(list) > 0 {
+			byID[n.ID] = list
+		}
+	}
+	return byID
+}
+
+// listHostsOfSleepers returns copies of the nodes that are alive, and run a worker with idle.
+func listHostsOfSleepers(v fsm.View) []fsm.Node {
+	hosts := make(map[string]bool)
+	for _, name := range v.TreeNames() {
+		for c := range v.Tree(name).Inspect() {
+			if spec := c.Spec(); c.Phase() == tree.PhaseRunning && spec != nil && spec.Program != nil && spec.Program.Idle > 0 {
+				hosts[c.Node()] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(aliveNodes(v), func(n fsm.Node) bool { return !hosts[n.ID] })
+}
+
 // collectSleep returns the result of ownSleep on each node that answers in time, by the node's name.
 func (m *monitoring) collectSleep(ctx context.Context, nodes []fsm.Node) map[string][]nodereport.Sleep {
 	ctx, cancel := context.WithTimeout(ctx, sleepWait)

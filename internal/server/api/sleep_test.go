@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -47,5 +48,9 @@ func TestStatusAsksTheNodesWhoIsAsleep(t *testing.T) {
 	if want := []string{"shop/asleep asleep 0 3", "shop/awake running 12 0", "shop/unknown running 0 0"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+	if o := must(w.nodes[0].client(t).Problems(t.Context()))(t); !strings.Contains(o.Sentence, "1 is asleep") {
+		t.Errorf("the summary is %q", o.Sentence)
+	}
+	wantPage(t, get(t, "GET", "http://"+w.nodes[0].addr+"/ui/", ""), 200, "running, 1 asleep")
 	w.nodes[1].scrape("/metrics", `child_asleep{tree="shop",path="shop/asleep"} 1`, `child_wakes_total{tree="shop",path="shop/asleep"} 3`, `children_asleep{tree="shop"} 1`)
 }

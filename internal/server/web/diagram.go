@@ -52,8 +52,8 @@ type fold struct {
 	workerCounts
 }
 
-// Percent returns the length of the bar for the running workers.
-func (f fold) Percent() int { return percentOf(float64(f.Up), float64(f.All)) }
+// Percent returns the length of the bar for the workers that are running or asleep.
+func (f fold) Percent() int { return percentOf(float64(f.Up+f.Asleep), float64(f.All)) }
 
 // drawTree draws a supervisor and at most maxBoxes children below it. It goes level by level, so the upper levels are
 // the last to be folded.
@@ -115,13 +115,13 @@ func (p *page) foldChildren(t *core.Tree, parent core.Inspected, drawn []int) (f
 		}
 		worst = worst.worseOf(p.worst[parent.Child(i).Path()])
 		for c := range parent.Child(i).All() {
-			f.countWorker(t, c, p.isLost(c.Node()))
+			p.countWorker(&f.workerCounts, t, c, p.isLost(c.Node()))
 		}
 	}
 	switch {
-	case f.Up < f.Wanted:
+	case f.Up+f.Asleep < f.Wanted:
 		f.Shape = shapeStarting.worseOf(worst)
-	case f.Up == 0:
+	case f.Up+f.Asleep == 0:
 		f.Shape = shapeStopped.worseOf(worst)
 	default:
 		f.Shape = shapeUp.worseOf(worst)

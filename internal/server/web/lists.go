@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/supervisor/core"
 	"github.com/selfware/selfware/tree"
 )
@@ -70,10 +71,10 @@ type treeRow struct {
 	Bars     string // an SVG path
 }
 
-// workerCounts counts the workers that are running, that should run, that are down, and all workers.
-type workerCounts struct{ Up, Wanted, Down, All int }
+// workerCounts counts the workers that are running, that are asleep, that should run, that are down, and all workers.
+type workerCounts struct{ Up, Asleep, Wanted, Down, All int }
 
-func (n *workerCounts) countWorker(t *core.Tree, c core.Inspected, isUnreachable bool) {
+func (p *page) countWorker(n *workerCounts, t *core.Tree, c core.Inspected, isUnreachable bool) {
 	if !c.Worker() || t.IsExtra(c) {
 		return
 	}
@@ -81,16 +82,20 @@ func (n *workerCounts) countWorker(t *core.Tree, c core.Inspected, isUnreachable
 	if c.Wanted() {
 		n.Wanted++
 	}
-	if c.Phase() == tree.PhaseRunning && !isUnreachable {
-		n.Up++
-	} else if isDown(c.Phase()) {
+	switch {
+	case isDown(c.Phase()):
 		n.Down++
+	case c.Phase() != tree.PhaseRunning || isUnreachable:
+	case nodereport.FindSleep(p.usage[c.Node()].Sleep, c.Path(), uint64(c.Epoch())).IsAsleep():
+		n.Asleep++
+	default:
+		n.Up++
 	}
 }
 
 func (p *page) countWorkers(t *core.Tree, top core.Inspected) (n workerCounts) {
 	for c := range top.All() {
-		n.countWorker(t, c, p.isUnreachable(c.Node()))
+		p.countWorker(&n, t, c, p.isUnreachable(c.Node()))
 	}
 	return n
 }

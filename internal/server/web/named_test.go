@@ -1,8 +1,10 @@
 package web_test
 
 import (
+	"context"
 	"fmt"
 	"html"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -17,6 +19,7 @@ import (
 	"github.com/selfware/selfware/internal/server/web"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/webtest"
+	"github.com/selfware/selfware/internal/wire/nodereport"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -134,4 +137,34 @@ func BenchmarkPagesWithTenThousandNames(b *testing.B) {
 			}
 		})
 	}
+}
+
+// sleepyCluster reports all workers but saas/tenants/n0 as asleep.
+type sleepyCluster struct{ *webtest.Cluster }
+
+func (c sleepyCluster) Usage(context.Context, bool) map[string]nodereport.Sample {
+	all := make(map[string]nodereport.Sample)
+	c.View(func(v fsm.View) {
+		for _, path := range slices.Sorted(maps.Keys(v.Where())) {
+			if st, _ := v.Tree("saas").Child(path); path != "saas/tenants/n0" {
+				sample := all[st.Node]
+				sample.Sleep = append(sample.Sleep, nodereport.Sleep{Path: path, Epoch: uint64(st.Epoch), AsleepSince: time.Unix(1, 0)})
+				all[st.Node] = sample
+			}
+		}
+	})
+	return all
+}
+
+func TestSleepersAreNotCountedAsRunning(t *testing.T) {
+	serve := func(names int) string {
+		server := httptest.NewServer(web.New(sleepyCluster{newTenants(t, names, names, 0)}).For(webtest.Operator))
+		t.Cleanup(server.Close)
+		return server.URL
+	}
+	base := serve(8)
+	fetch(t, base+"/ui/", nil).says(http.StatusOK, "1 of 9 running, 8 asleep", "1 running, 7 asleep", "!running on")
+	fetch(t, base+"/ui/trees", nil).says(http.StatusOK, "1 of 9, 8 asleep")
+	fetch(t, base+"/ui/t/saas", nil).says(http.StatusOK, "saas runs 1 of 9 children, and 8 are asleep", "1 running, 7 asleep")
+	fetch(t, serve(201)+"/ui/t/saas", nil).says(http.StatusOK, "1, 200 asleep")
 }

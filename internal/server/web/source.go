@@ -21,7 +21,7 @@ import (
 type Source interface {
 	Moment() Moment
 	Overview(ctx context.Context, rights access.Rights) view.Overview
-	// Usage returns the usage by node id. If children is true, it includes all children.
+	// Usage returns the usage by node id. If children is true, it includes all children. It always says which are asleep.
 	Usage(ctx context.Context, children bool) map[string]nodereport.Sample
 	Log(ctx context.Context, q LogQuery) ([]LogLine, error)
 	DryRun(ctx context.Context, rights access.Rights, a view.Action) (view.Preview, error)

@@ -118,7 +118,7 @@ func (p *page) buildStrips(t *core.Tree, top core.Outline, byNode bool) (stripTa
 			last = at[name]
 		}
 		s, letter := p.cellOf(c)
-		rows[last].countWorker(t, c, p.isLost(c.Node()))
+		p.countWorker(&rows[last].workerCounts, t, c, p.isLost(c.Node()))
 		rows[last].addCell(letter)
 		if letter != cellUp && letter != cellStopped {
 			rows[last].Shape = rows[last].Shape.worseOf(s)

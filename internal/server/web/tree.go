@@ -166,6 +166,9 @@ func describeSupervisor(h *head, c core.Outline, n workerCounts) {
 	} else {
 		h.Headline += fmt.Sprintf(" runs %s of %s", textutil.Number(n.Up), formatChildCount(n.Wanted))
 	}
+	if n.Asleep > 0 {
+		h.Headline += ", and " + textutil.LargeCount(n.Asleep, "is asleep", "are asleep")
+	}
 	with := map[tree.Strategy]string{tree.OneForOne: "alone", tree.OneForAll: "with all its siblings", tree.RestForOne: "with the siblings listed after it"}
 	if text, ok := with[c.Strategy]; ok {
 		condition := "If a child crashes"
