@@ -15,11 +15,16 @@ import (
 	"github.com/selfware/selfware/internal/leader/issuer"
 	"github.com/selfware/selfware/internal/relay"
 	"github.com/selfware/selfware/internal/relay/control"
+	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/internal/relay/system"
 	"github.com/selfware/selfware/internal/server/api"
 	"github.com/selfware/selfware/internal/wire/notice"
+	"github.com/selfware/selfware/internal/wire/plan"
 	"github.com/selfware/selfware/tree"
 )
+
+// requestLogFile is the name of the request log in the data directory.
+const requestLogFile = "requests.log"
 
 // openRelayController creates the controller of the relay. It returns nil for an embedded node, which
 // has no relay.
@@ -74,7 +79,7 @@ func (n *Node) relayNodeInfo() relay.Node {
 	if len(k.Token) == 0 {
 		k.Token = n.keys.startToken.Key
 	}
-	requestLog, _ := filepath.Abs(filepath.Join(n.dir, "requests.log")) // without a path, requests are not logged
+	requestLog, _ := filepath.Abs(filepath.Join(n.dir, requestLogFile)) // without a path, requests are not logged
 	return relay.Node{
 		Cluster: s.ClusterID, ID: s.ID, Bind: bind.Unmap(), Gate: n.relayGatePort(bind), Reserved: []int{s.Port, s.Port + 1, s.Port + 2},
 		Hold: profiles.Hold(decide.TimesOf(s.Profile)), Key: key, Certificate: k.Certificate, CA: k.CA, Token: k.Token,
@@ -96,6 +101,23 @@ func (n *Node) relayGatePort(bind netip.Addr) int {
 		return 0
 	}
 	return port
+}
+
+// eraseRequests removes the requests of erased instances from the request log. It reads the files once for all erasures.
+func (n *Node) eraseRequests(ctx context.Context, erasures []plan.Erasure) error {
+	if n.ports == nil {
+		return nil
+	}
+	erased := make(proxy.Erasure)
+	for _, e := range erasures {
+		for _, path := range e.Logs {
+			erased[path] = max(erased[path], uint64(e.Epoch))
+		}
+	}
+	if err := n.ports.StopLogging(ctx, erased); err != nil {
+		return err
+	}
+	return proxy.EraseRequests(filepath.Join(n.dir, requestLogFile), erased)
 }
 
 func (n *Node) relayPart() part {

@@ -49,17 +49,29 @@ func (n *Node) newStoreHost() *host.Host {
 			AllowTmpfs: os.Getenv(host.EnvTemporary) != "",
 		},
 		DataDir:   host.Absolute(n.dir),
-		EraseLog:  n.eraseLog,
+		EraseLog:  n.eraseLogs,
 		SocketDir: filepath.Join(host.Absolute(n.dir), "run", "store"), Node: storeNode{n}, HasKeys: n.keys.hasClusterKeys, Log: n.log.With("part", "store"),
 	})
 }
 
-// eraseLog is the node's store.LogEraser.
-func (n *Node) eraseLog(path string, before tree.Epoch) error {
+// eraseLogs is the node's store.LogEraser.
+func (n *Node) eraseLogs(ctx context.Context, erasures []plan.Erasure) plan.ErasureReport {
+	if err := n.eraseRequests(ctx, erasures); err != nil {
+		return plan.ErasureReport{Why: "cannot erase the logged requests: " + err.Error()}
+	}
+	return plan.ReportErasures(erasures, n.eraseOutput)
+}
+
+func (n *Node) eraseOutput(e plan.Erasure) error {
 	if n.runner == nil {
 		return nil // functions have no logs of their own
 	}
-	return n.runner.EraseLog(path, uint64(before))
+	for _, path := range e.Logs {
+		if err := n.runner.EraseLog(path, uint64(e.Epoch)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // openShipping creates the coordinator, which directs the stores of all nodes while this node leads.

@@ -36,10 +36,13 @@ func ListTakenOverData(pool string, volumes, backups []string) (risks List) {
 }
 
 // ListErasedData returns the risk of purging some names of a pool. losses lists what is deleted. identity differs for a later
-// instance with one of the names.
-func ListErasedData(pool string, names []string, losses, identity string) (risks List) {
-	risks.AddHarmfulAbout(DataErased, pool+" "+identity, "erasing "+listSomeNames(names)+" of "+pool+" permanently deletes "+losses,
-		"leave out --purge")
+// instance with one of the names. sameNames has the paths of the instances with those names in other pools.
+func ListErasedData(pool string, names, sameNames []string, losses, identity string) (risks List) {
+	change := "erasing " + listSomeNames(names) + " of " + pool
+	if len(sameNames) > 0 {
+		change += " (but not " + listSomeNames(sameNames) + ": each pool needs its own purge)"
+	}
+	risks.AddHarmfulAbout(DataErased, pool+" "+identity, change+" permanently deletes "+losses, "leave out --purge")
 	return risks.InTree(tree.TreeName(pool))
 }
 

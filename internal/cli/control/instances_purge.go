@@ -2,8 +2,12 @@ package control
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -56,14 +60,33 @@ func purgeInstances(c *cli.Context, cl *client.Client) error {
 	err = await.Erased(c.Context, cl, timeout, func(e apitype.Erasure) bool {
 		return slices.ContainsFunc(e.Paths, func(path string) bool { return isPurged[path] })
 	})
+	inOtherPools := checkNoSameNames(done.SameNames)
 	if err != nil {
-		return signals.ExplainInterrupt(c, err, "the erasure continues", "`selfware-node status` lists what holds it up")
+		return signals.ExplainInterrupt(c, errors.Join(err, inOtherPools), "the erasure continues", "`selfware-node status` lists what holds it up")
 	}
-	if err := checkNoForeignSnapshots(c.Context, cl, done.Volumes); err != nil {
+	if err := errors.Join(checkNoForeignSnapshots(c.Context, cl, done.Volumes), inOtherPools); err != nil {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, "the erasure is finished")
 	return nil
+}
+
+// checkNoSameNames returns an error with a command for each pool in apitype.Done.SameNames.
+func checkNoSameNames(instances []string) error {
+	if len(instances) == 0 {
+		return nil
+	}
+	namesByPool := make(map[string][]string)
+	for _, instance := range instances {
+		pool := path.Dir(instance)
+		namesByPool[pool] = append(namesByPool[pool], path.Base(instance))
+	}
+	lines := []string{"the erasure leaves the same names in other pools, and a new instance with such a name would get their data:"}
+	for _, pool := range slices.Sorted(maps.Keys(namesByPool)) {
+		purge := cmdline.FormatWithFlags("instances remove", append([]string{pool}, namesByPool[pool]...), "--purge")
+		lines = append(lines, show.Clean("  "+pool+": erase with `"+purge+"`"))
+	}
+	return errors.New(strings.Join(lines, "\n"))
 }
 
 // checkNoForeignSnapshots returns an error if a repository has snapshots of the erased volumes that another cluster has made. An

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/selfware/selfware/internal/relay"
+	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/internal/wire/link"
 )
 
-// This file answers queries from the API.
+// This file passes requests of the API and of the leader to the relays.
 
 // Addresses returns the addresses that the node knows. The caller must not change them.
 func (c *Controller) Addresses() []link.Address {
@@ -19,7 +22,7 @@ func (c *Controller) Addresses() []link.Address {
 }
 
 // Ask asks the relay for the state of its addresses.
-func (c *Controller) Ask(ctx context.Context, q relay.Request) (usage map[string]relay.Usage, err error) {
+func (c *Controller) Ask(ctx context.Context, q relay.Request) (map[string]relay.Usage, error) {
 	c.mu.Lock()
 	s := c.activeRelay()
 	for _, other := range c.sessions { // while a new relay starts, ask the previous one
@@ -31,7 +34,21 @@ func (c *Controller) Ask(ctx context.Context, q relay.Request) (usage map[string
 	if s == nil {
 		return nil, errors.New("cannot ask the relay: it does not run")
 	}
-	conn, err := c.cfg.Machine.DialRelay(ctx, s.number)
+	return c.askRelay(ctx, s.number, q)
+}
+
+// StopLogging makes all relays, also the retired ones, log no more requests that an erasure covers.
+func (c *Controller) StopLogging(ctx context.Context, e proxy.Erasure) error {
+	for _, number := range slices.Sorted(maps.Keys(c.cfg.Machine.Relays())) {
+		if _, err := c.askRelay(ctx, number, relay.Request{Erased: e, Usage: true}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Controller) askRelay(ctx context.Context, number int, q relay.Request) (usage map[string]relay.Usage, err error) {
+	conn, err := c.cfg.Machine.DialRelay(ctx, number)
 	if err == nil {
 		limit := maxRestartPause
 		if q.Sites != nil && q.Sites.Probe != nil {

@@ -48,7 +48,8 @@ func (s *Server) findCertifiedHost(sites *siteTable, h *host, name string) certi
 		return certifiedHost{name: h.routes[0].Host, certificate: h.certificate, isAutomatic: h.isAutomatic}
 	}
 	hasName := func(r *route) bool {
-		return r.Secure && s.gates.LookUpName(r.Child(), site.NameInHost(name)) != NameUnknown
+		state, _ := s.gates.LookUpName(r.Child(), site.NameInHost(name))
+		return r.Secure && state != NameUnknown
 	}
 	if !slices.ContainsFunc(h.routes, hasName) {
 		return certifiedHost{certificate: h.certificate, isPerName: true}

@@ -30,9 +30,10 @@ type exchange struct {
 	route  *route
 	page   visitedPage
 	began  time.Time
-	// name is the first label of the host if the route is Named, and nameState says whether the pool has it.
+	// name is the first label of the host if the route is Named, and nameState and nameEpoch come from Gates.LookUpName.
 	name      string
 	nameState NameState
+	nameEpoch uint64
 	// peer is the other end of the connection. client differs from it if peer is a trusted proxy.
 	peer, client netip.Addr
 	isTrusted    bool
@@ -41,7 +42,7 @@ type exchange struct {
 	user         string // whose password was right
 	use          Use
 	run          site.Run // that has answered
-	notFoundOn   string   // the instance whose 404 another instance has replaced
+	notFoundOn   site.Run // whose 404 another instance has replaced
 	status       int
 	bytes        int64
 	// foundNoInstance is set if the visitor has left while the request was held.

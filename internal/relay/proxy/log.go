@@ -13,8 +13,9 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 )
 
-// This file writes and searches the request log. A line has the fields of a site.Request, separated by spaces. No field can
-// contain a space or a control character: isWellFormed refuses them in methods and hosts, and paths are escaped.
+// This file writes and searches the request log. A line has the fields of a site.Request and an epoch, separated by spaces. No
+// field can contain a space or a control character: isWellFormed refuses them in methods and hosts, and paths are escaped.
+// The epoch tells apart instances that have had the same name (log_erase.go). Lines of version 0.9 lack it.
 
 const (
 	// MaxLogSize is the size at which the log is rotated. One earlier file is kept.
@@ -25,7 +26,7 @@ const (
 	logDelay       = 250 * time.Millisecond
 	maxUnwritten   = 4 << 20
 	maxFieldLength = 512
-	logFields      = 9
+	logFields      = 10
 	earlierSuffix  = ".1"
 )
 
@@ -37,25 +38,30 @@ type requestLog struct {
 
 	mu        sync.Mutex
 	unwritten []byte
+	erased    map[string]erasedInstance // by path
 }
 
 func (l *requestLog) addRequest(x *exchange, r *http.Request) {
 	if l.file == "" {
 		return
 	}
-	if x.notFoundOn != "" {
+	if x.notFoundOn.Path != "" {
 		l.addLine(x, r, x.notFoundOn, http.StatusNotFound, 0)
 	}
-	child, _, _ := strings.Cut(x.route.AddressFor(x.name), ":")
-	l.addLine(x, r, cmp.Or(x.run.Path, child), x.status, x.bytes)
+	run := x.run
+	if run.Path == "" {
+		run.Path, _, _ = strings.Cut(x.route.AddressFor(x.name), ":")
+		run.Epoch = x.nameEpoch
+	}
+	l.addLine(x, r, run, x.status, x.bytes)
 }
 
-func (l *requestLog) addLine(x *exchange, r *http.Request, child string, status int, bytes int64) {
+func (l *requestLog) addLine(x *exchange, r *http.Request, run site.Run, status int, bytes int64) {
 	host, _ := site.HostOfRequest(r.Host)
-	fields := [...]string{r.Method, host, cmp.Or(r.URL.EscapedPath(), "/"), child}
+	fields := [...]string{r.Method, host, cmp.Or(r.URL.EscapedPath(), "/"), run.Path}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.unwritten) >= maxUnwritten {
+	if len(l.unwritten) >= maxUnwritten || run.Epoch < l.erased[run.Path].before {
 		return
 	}
 	if len(l.unwritten) == 0 {
@@ -70,6 +76,7 @@ func (l *requestLog) addLine(x *exchange, r *http.Request, child string, status 
 	for _, number := range [...]int64{int64(status), bytes, now.Sub(x.began).Microseconds()} {
 		line = strconv.AppendInt(append(line, ' '), number, 10)
 	}
+	line = strconv.AppendUint(append(line, ' '), run.Epoch, 10)
 	l.unwritten = append(line, '\n')
 }
 
@@ -132,7 +139,7 @@ func searchFile(name string, q *site.LogQuery, last int) (found []site.Request) 
 
 func parseLogLine(line string) (r site.Request, isValid bool) {
 	f := strings.Split(line, " ")
-	if len(f) != logFields {
+	if len(f) != logFields && len(f) != logFields-1 {
 		return r, false
 	}
 	at, badTime := time.Parse(time.RFC3339Nano, f[0])

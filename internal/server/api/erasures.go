@@ -56,7 +56,30 @@ func listRisksOfPurge(v fsm.View, pool string, names []string) risk.List {
 	} else if len(data.Own) > 0 {
 		losses = append(losses, "all backups")
 	}
-	return risk.ListErasedData(pool, names, textutil.AndList(losses), strings.Join(identities, " "))
+	return risk.ListErasedData(pool, names, listSameNames(v, pool, names), textutil.AndList(losses), strings.Join(identities, " "))
+}
+
+// listSameNames returns the sorted paths of the instances that have one of the names in the other named pools of a pool's tree.
+// A removed instance counts while it has a volume. A new customer with the name would reach its data.
+func listSameNames(v fsm.View, pool string, names []string) (paths []string) {
+	t := v.Tree(tree.TreeName(pool))
+	if t == nil {
+		return nil
+	}
+	new(t.Spec()).EachProgram(func(other string, _ *tree.Program) {
+		data, isNamedPool := v.FindInstanceData(other)
+		if !isNamedPool || other == pool {
+			return
+		}
+		for _, name := range names {
+			instance, found := t.Find(other + "/" + name)
+			if found && instance.Named() || len(v.ExistingVolumes(data.VolumesOf(other, []string{name}))) > 0 {
+				paths = append(paths, other+"/"+name)
+			}
+		}
+	})
+	slices.Sort(paths)
+	return slices.Compact(paths)
 }
 
 // describePurge says that an erasure has begun, and what it leaves.

@@ -38,3 +38,27 @@ func TestPurgeNeedsAnAdminAndAConfirmation(t *testing.T) {
 		t.Errorf("the erasures: %d %s", code, body)
 	}
 }
+
+func TestPurgeNamesOtherPoolsWithTheName(t *testing.T) {
+	const purge = `{"path":"shop/tenants","remove":["fern"],"purge":true}`
+	w := newWorld(t, 1)
+	admin := w.grantShop(access.Admin)
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, `name: shop
+children:
+  - {id: tenants, pool: {named: true, max: 2, template: {run: a, user: shop}}}
+  - {id: cache, pool: {named: true, max: 2, template: {run: a, user: shop}}}
+  - {id: db, pool: {named: true, max: 2, template: {run: a, user: shop, volumes: [data]}}}
+  - {id: mail, pool: {named: true, max: 2, template: {run: a, user: shop}}}`)})
+	for _, instance := range [][2]string{{"tenants", "fern"}, {"cache", "fern"}, {"mail", "oak"}} {
+		w.must(fsm.Command{Type: fsm.TypeNames, Names: &fsm.Names{Path: "shop/" + instance[0], Add: instance[1:]}})
+	}
+	w.addVolume("shop/data/fern", "n1") // of a name that shop/db no longer has
+	var refusal apitype.Problem
+	_, body := admin("POST", "/v1/instances", purge)
+	if err := json.Unmarshal([]byte(body), &refusal); err != nil || !strings.Contains(body, "but not shop/cache/fern and shop/db/fern:") {
+		t.Errorf("the question: %s", body)
+	}
+	if _, body := admin("POST", "/v1/instances?confirm="+refusal.Confirm, purge); !strings.Contains(body, `"same_names":["shop/cache/fern","shop/db/fern"]`) {
+		t.Errorf("the answer: %s", body)
+	}
+}

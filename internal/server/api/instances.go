@@ -68,6 +68,7 @@ func (s *Server) purgeInstances(ctx context.Context, in *instancesInput) (*answe
 	s.cluster.Machine().View(func(v fsm.View) {
 		data, _ := v.FindInstanceData(change.Path)
 		done.Body.Volumes = data.VolumesOf(change.Path, change.Remove)
+		done.Body.SameNames = listSameNames(v, change.Path, change.Remove)
 	})
 	return done, nil
 }

@@ -8,13 +8,12 @@ import (
 
 	"github.com/selfware/selfware/internal/storage/volume"
 	"github.com/selfware/selfware/internal/wire/plan"
-	"github.com/selfware/selfware/tree"
 )
 
 // This file has the requests with which the leader erases data on a node.
 
-// LogEraser deletes the log of a child, unless it has a run whose epoch is at least before.
-type LogEraser func(path string, before tree.Epoch) error
+// LogEraser deletes the output and the logged requests of the instances that some erasures name.
+type LogEraser func(context.Context, []plan.Erasure) plan.ErasureReport
 
 // AnswerLogErasure answers the request of Client.EraseLogs, and returns false for any other request. Logs are not in the store,
 // so this works on a node whose store is missing. SetCaller must have been called.
@@ -24,23 +23,12 @@ func AnswerLogErasure(w http.ResponseWriter, r *http.Request, eraseLog LogEraser
 	}
 	_, err := authorizeRoute(r)
 	if err == nil {
-		err = serveErasures(w, r, eraseLog.eraseAll)
+		err = serveErasures(w, r, eraseLog)
 	}
 	if err != nil {
 		WriteError(w, err)
 	}
 	return true
-}
-
-func (eraseLog LogEraser) eraseAll(_ context.Context, erasures []plan.Erasure) plan.ErasureReport {
-	return plan.ReportErasures(erasures, func(e plan.Erasure) error {
-		for _, path := range e.Logs {
-			if err := eraseLog(path, e.Epoch); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
 }
 
 func serveErasures(w http.ResponseWriter, r *http.Request, erase func(context.Context, []plan.Erasure) plan.ErasureReport) error {

@@ -49,6 +49,9 @@ func TestTenantsExample(t *testing.T) {
 	expect(c.Nodes[2], "acme", http.StatusNotFound, "")
 	c.CLI("instances", "add", "--data", c.Nodes[0].Dir, "saas/tenants", "acme")
 	expect(c.Nodes[0], "acme", http.StatusOK, "acme started: operator")
+	if requests := c.CLI("logs", "--requests", "--data", c.Nodes[0].Dir, "saas/tenants/acme"); strings.Count(requests, "acme.saas.localhost") != 1 {
+		t.Errorf("P45: want only the request of the new customer, got:\n%s", requests)
+	}
 }
 
 // fetchAtHost requests the front page of a host from the node at address.

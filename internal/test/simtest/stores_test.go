@@ -117,7 +117,10 @@ func (p *process) runStore(ctx context.Context) {
 			m.store.requests.Add(1)
 			m.store.hang.wait()
 			store.SetCaller(r.Header, store.Caller{ID: r.Context().Value(callerKey{}).(string)})
-			if !store.AnswerLogErasure(w, r, func(string, tree.Epoch) error { return nil }) { // simulated children have no logs
+			eraseNothing := func(_ context.Context, erasures []plan.Erasure) plan.ErasureReport { // simulated children have no logs
+				return plan.ReportErasures(erasures, func(plan.Erasure) error { return nil })
+			}
+			if !store.AnswerLogErasure(w, r, eraseNothing) {
 				st.ServeHTTP(w, r)
 			}
 		}),

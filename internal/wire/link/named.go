@@ -31,7 +31,7 @@ type NamedInstances struct {
 	// IsComplete is true if ByPath replaces all earlier entries. Otherwise a nil entry removes an instance.
 	IsComplete bool                      `cbor:"complete,omitempty"`
 	ByPath     map[string]*NamedInstance `cbor:"by_path,omitempty"`
-	// Index is the log index at which an instance last began to accept clients. A change without such an instance leaves it 0.
+	// Index is the log index at which an instance was last added or began to accept clients. A change without such an instance leaves it 0.
 	// The node returns it in PortsUp.NamedIndex once its relay has the addresses.
 	Index uint64 `cbor:"index,omitempty"`
 	// LastAddr is the last NamedInstance.Addr that the agent has given out. The relay remembers it for the next agent.
