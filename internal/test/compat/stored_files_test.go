@@ -143,7 +143,7 @@ func (s stored) checkPrivateCA(port, host, page string) {
 }
 
 // checkPlanIsEmpty checks that a file which the release has applied would change only defaults if it were applied again, and
-// would restart nothing.
+// would restart nothing except to move a tmpfs into memory.
 func (s stored) checkPlanIsEmpty(file string) {
 	s.T.Helper()
 	var plan apitype.Plan
@@ -152,7 +152,7 @@ func (s stored) checkPlanIsEmpty(file string) {
 	hasEarlierDefaults := strings.Contains(out, `"earlier"`)
 	plan.Changes = slices.DeleteFunc(plan.Changes, func(c spec.Change) bool {
 		restartsNothing := c.Effect == spec.NoRestart || c.Effect == spec.NextRun
-		return restartsNothing && (hasEarlierDefaults || !slices.ContainsFunc(c.Fields, keepsItsDefault))
+		return movesOnlyTmpfs(c) || restartsNothing && (hasEarlierDefaults || !slices.ContainsFunc(c.Fields, keepsItsDefault))
 	})
 	if err != nil || plan.New || len(plan.Changes) > 0 {
 		s.T.Errorf("the same file would change the stored tree (%v):\n%s", err, out)
@@ -162,4 +162,9 @@ func (s stored) checkPlanIsEmpty(file string) {
 // keepsItsDefault reports whether the changelog lists no new default for a key.
 func keepsItsDefault(f spec.FieldChange) bool {
 	return f.Name != "on_exhausted" && f.Name != "exclusive"
+}
+
+// movesOnlyTmpfs reports whether the whole change of a child is that a scratch folder moves into memory.
+func movesOnlyTmpfs(c spec.Change) bool {
+	return len(c.Fields) == 1 && c.Fields[0].Name == "scratch" && strings.Contains(c.Fields[0].New, "in_memory")
 }
