@@ -252,7 +252,8 @@ func (s *sim) checkDeployWithoutMemory(calm time.Duration) {
 		}
 		s.view(func(v fsm.View) {
 			r, hasRollout := v.Tree(sleepersTree).Rollout()
-			if hasEnded = !hasRollout; hasRollout && r.Phase != tree.RolloutUpdating {
+			hasEnded = !hasRollout
+			if hasRollout && r.Phase != tree.RolloutUpdating {
 				s.t.Fatalf("seed %d: P47: the deploy of a good revision is %s: %s", s.opt.seed, r.Phase, r.Why)
 			}
 		})
