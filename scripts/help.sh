@@ -20,13 +20,13 @@ Less often (see docs/internals/testing.md):
   make replay      repeats a simulation exactly
   make soak        searches with fresh seeds for hours; "make soak-growth" looks for leaks
 
-"make test-all" runs these suites as root on Debian, each only if its files have changed.
-Those with a star run only for some releases, unless you choose them or add ALL=1:
+"make test-all" runs these suites as root on Debian, each only if its files have changed since the last release.
+Those with a star run only for every third release, unless you choose them or add ALL=1:
 TEXT
 suite() {
 	local target=$1
 	[[ ${5-run_make} == run_make && $1 != */* ]] || target="test-all ONLY=$1"
-	[ -z "$4" ] || printf '  make %-38s %3s min%s\n' "$target" "$2" "${when:+ *}"
+	[ -z "$4" ] || printf '  make %-38s %3s min%s\n' "$target" "$2" "${turn:+ *}"
 }
 # shellcheck source=scripts/lib/suite-table.sh
 . scripts/lib/suite-table.sh

@@ -1,14 +1,16 @@
 # The table of test suites, in the order in which "make test-all" runs them. A script that reads it first defines the
 # function "suite". Each row has:
 #
-#   [when=CONDITION] suite NAME MINUTES PACKAGES PATHS [COMMAND...]
+#   [turn=N] suite NAME MINUTES PACKAGES PATHS [COMMAND...]
 #
 # MINUTES is the usual time of the suite by itself on two cores. PACKAGES are Debian's; scripts/test-deps.sh installs them.
-# PATHS are git's patterns for the files that the suite covers. The command is "make NAME" unless the row has another.
+# The command is "make NAME" unless the row has another.
+#
+# PATHS are git's patterns for the files that the row is there to test. The row is due only if one of them has changed since the
+# newest release. A row with a turn, which is 0, 1 or 2, is also limited to every third release.
 #
 # No row may take more than 20 minutes, because an interrupted run repeats it. A longer suite has several rows, which are named
 # SUITE/PART and have the same packages. internal/test/scripttest checks that each of its tests is in exactly one of them.
-# A row with a condition is not due for every release. suites.sh has the conditions.
 
 # shellcheck source=scripts/lib/releases.sh
 . scripts/lib/releases.sh
@@ -37,16 +39,18 @@ commands='cmd api view internal/cli internal/server internal/remote internal/pro
 	fsm/naming fsm/sitestatus fsm/eventcode internal/relay/heldport internal/storage/mirror/status internal/process/usage'
 images='internal/network internal/storage internal/leader internal/remote internal/test/imagetest'
 importer="internal/compose internal/importer $shared spec"
-mirrors_changed='has_changed internal/*/mirror/* internal/storage/volume internal/test/mirrortest fsm/mirror* fsm/volume*
-	internal/decide/mirror* internal/decide/volume*'
+# The simulation tests the decisions about mirrors, so most rows with guests need only what drives the kernel.
+mirror_devices='internal/storage/mirror/drbd internal/storage/mirror/local internal/storage/mirror/tunnel internal/storage/volume/image*
+	internal/storage/volume/block_snapshot* internal/test/mirrortest'
+mirrors="$mirror_devices internal/storage/mirror internal/leader/mirror* fsm/mirror* internal/decide/mirror*"
 
 suite long-tests 15 "$tools" . test_product
 suite simulation 14 '' "$cluster internal/relay internal/storage internal/leader internal/test/simtest" scripts/test-simulation.sh
 suite real-nodes/e2e 15 "$tools" "$code" go_test -parallel 6 ./internal/test/e2e
 suite real-nodes/jepsen 12 "$tools" "$cluster $processes $commands $images internal/relay jepsen-lite" go_test ./jepsen-lite
-when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code" scripts/test-fresh.sh
+turn=0 suite test-fresh 13 'mmdebstrap git' "$code" scripts/test-fresh.sh
 suite scripts 1 git 'Makefile scripts internal/test/scripttest' go_test ./internal/test/scripttest
-when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
+turn=2 suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer internal/relay internal/test/compat"
 suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
 suite compat/live 20 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
@@ -56,21 +60,22 @@ race_tools='/(internal/test|jepsen-lite)/'
 race_row() { suite "race/$1" "$2" "$tools $orders" "$code $not_runners" run_make race "${@:3}"; }
 race_row core 11 ONLY="$race_core"
 race_row others 9 SKIP="$race_core|$race_tools"
-when='has_turn 2' race_row tools 8 ONLY="$race_tools" SKIP="$race_core"
+turn=2 race_row tools 8 ONLY="$race_tools" SKIP="$race_core"
 suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
 for part in 1 2; do # the minutes are for changes to the whole core
 	suite "mutation/$part" 10 '' "$core internal/test/mutation" run_make mutation PART="$part/2" SINCE="${mutate_since-$newest}"
 done
-when='has_turn 0' suite bugs 10 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
+turn=0 suite bugs 10 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
 suite otp 4 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
-when='has_turn 1' suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
-chaos_paths="$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml"
-suite chaos-scripts/faults 16 "$tools" "$chaos_paths" chaos_faults
-suite chaos-scripts/random 8 "$tools" "$chaos_paths" chaos_random
+turn=1 suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
+# The jepsen row injects the same faults, and the random script reads the same output of the commands.
+chaos_scripts='scripts/chaos-* scripts/lib/chaos.sh scripts/lib/jepsen.sh docker-compose.yml'
+suite chaos-scripts/faults 16 "$tools" "$chaos_scripts" chaos_faults
+suite chaos-scripts/random 8 "$tools" "$chaos_scripts $cluster $processes $commands jepsen-lite Dockerfile" chaos_random
 suite test-cgroup 2 "$uml $containers procps python3" "$processes internal/node internal/agent internal/process/usage internal/network internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes internal/node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
-when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug" \
+turn=1 suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug" \
 	go_run ./internal/test/bug/hunt -machines
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
@@ -91,7 +96,7 @@ app_row() {
 		docs/guides/replicated-services.md" \
 		run_make test-app "${@:3}"
 }
-app_row orders 12 ONLY=.
+turn=2 app_row orders 12 ONLY=.
 app_row projects 13 SKIP='^TestApp(Etcd|WordPress)?$'
 app_row wordpress 15 ONLY=wordpress
 app_row etcd 5 ONLY=etcd
@@ -102,32 +107,35 @@ suite test-deploys/upgrade 5 "$containers git sqlite3" "$deploys_paths" run_make
 mirror_row() {
 	suite "test-mirror/$1" "$2" \
 		"$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
-		'fsm cluster internal/node internal/agent internal/decide internal/process/keeper internal/*/mirror/* internal/storage/volume
-		internal/test/mirrortest internal/test/wordpress' \
-		run_make test-mirror ONLY="$3"
+		"$3" run_make test-mirror ONLY="$4"
 }
-mirror_row basics 12 'FailoverReturn|FreezeEndsWithTheLease|StoredMirror'
-when=$mirrors_changed mirror_row random 17 'RandomFaults'
-when=$mirrors_changed mirror_row profiles 16 'Profile|LongFreeze|StatusAndBackup'
-when=$mirrors_changed mirror_row kernel 19 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
-when=$mirrors_changed mirror_row operations 11 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
-when=$mirrors_changed mirror_row protection 14 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
-when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
+mirror_row basics 17 "$mirrors $cluster internal/process/keeper internal/storage/volume" \
+	'FailoverReturn|FreezeEndsWithTheLease|StoredMirror|TwoVersions'
+mirror_row random 17 "$mirrors" 'RandomFaults'
+mirror_row profiles 16 "$mirror_devices gossip/profile.go cluster/lease.go" 'Profile|LongFreeze|StatusAndBackup'
+mirror_row kernel 19 "$mirror_devices" 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
+mirror_row operations 11 "$mirror_devices" 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
+mirror_row protection 14 "$mirror_devices" 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
+turn=1 mirror_row wordpress 8 "$mirrors $importer internal/test/wordpress" 'WordPress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
 	'api view internal/problems internal/preview fsm/naming fsm/sitestatus deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
 suite test-browser 4 'chromium fonts-liberation' 'api view internal/problems internal/preview fsm/naming fsm/sitestatus internal/server internal/test/browsertest internal/test/webtest'
-suite test-packages 17 "$tools lintian rpm mandoc" "cmd internal/node internal/cli internal/process/keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
+packages_row() { suite "test-packages/$1" "$2" "$tools lintian rpm mandoc" "$3" run_make test-packages ONLY="$4"; }
+packaging='scripts/release.sh scripts/install-share.sh internal/dist internal/test/systemdtest/release_test.go'
+packages_row deb 9 "$packaging cmd internal/node internal/cli internal/process/keeper deploy docs/guides Dockerfile internal/test/systemdtest" \
+	'Deb|Lintian|Image'
+packages_row formats 8 "$packaging" 'Reproducible|Archive|MacOS|RPM|GoInstall'
 machines_row() {
 	suite "test-machines/$1" "$2" "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git
 		rpm dpkg-dev iproute2 curl openssl pebble busybox-static" \
-		"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/test/machinetest" \
-		run_make test-machines ONLY="$3"
+		"$3 internal/test/machinetest" run_make test-machines ONLY="$4"
 }
-machines_row site 14 'FirstSite'
-machines_row images 15 'Images|Memory|Containers'
-machines_row testing 9 'DebianTesting'
-when=$mirrors_changed machines_row volumes 7 'Volume|Mirror'
-when='has_turn 2' machines_row upgrade 9 'PreviousRelease'
+whole_site="$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts"
+machines_row site 14 "$whole_site" 'FirstSite'
+machines_row images 15 "$whole_site" 'Images|Memory|Containers'
+machines_row volumes 7 "$mirror_devices internal/storage/volume" 'Volume|Mirror'
+turn=1 machines_row testing 9 "$whole_site" 'DebianTesting'
+turn=2 machines_row upgrade 9 "$whole_site" 'PreviousRelease'
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1
 suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lite" run_make test-outages SEED=1
 suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1

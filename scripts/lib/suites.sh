@@ -27,19 +27,18 @@ describe_commit() {
 # wants_every_row reports whether the rows that are not due run too.
 wants_every_row() { [ -n "${ALL-}${FORCE-}$only" ]; }
 
-# The next two functions are the conditions for a row's variable "when". They use the variables of releases.sh.
+# has_turn is false if the current row has a turn, and this release is not one of its releases. The commits come from releases.sh.
+has_turn() { [ -z "${turn-}" ] || ((${#commits[@]} % 3 == turn)); }
 
-# has_turn N is true for every third release. N is 0, 1 or 2.
-has_turn() { ((${#commits[@]} % 3 == $1)); }
+# has_changed is true if the files that match the array "paths" differ from the newest release, or if git cannot tell. Go's
+# comments and the imports of our own packages do not count, because a moved package changes them everywhere.
+has_changed() {
+	local changes
+	changes=$(git diff -I '^\s*//( .*)?$' -I '^\s*"github.com/selfware/[^"]*"$' "$newest" -- "${paths[@]}" 2>/dev/null) || return 0
+	grep -q -E '^(@@|Binary|new file|deleted file) ' <<<"$changes" || [ -n "$(git ls-files --others --exclude-standard -- "${paths[@]}")" ]
+}
 
-# has_changed PATH... is true if these files differ from the newest release, or if git cannot tell.
-has_changed() { ! git diff --quiet "$newest" -- "$@" 2>/dev/null || [ -n "$(git ls-files --others --exclude-standard -- "$@")" ]; }
-
-# is_due checks the condition of the current row. Its paths are patterns for git, so the shell must not expand them.
-is_due() (
-	set -f
-	wants_every_row || ${when-true}
-)
+is_due() { wants_every_row || { has_turn && has_changed; }; }
 
 # suite NAME MINUTES PACKAGES PATHS [COMMAND...] runs a row of suite-table.sh, unless it is not due or has passed on the same
 # files. The caller defines run_suite NAME [COMMAND...].
@@ -47,10 +46,10 @@ suite() {
 	local name=$1 row="$3 ${*:5}" pass=$passes/$(file_name "$1") paths times contents commit
 	[ -n "$4" ] || return 0
 	read -r -a paths <<<"${4//$'\n'/ }"
-	[[ $4 == :* ]] || paths+=(go.mod go.sum) # patterns that only exclude files already cover these
-	set -- "$name" run_suite "$name" "${@:5}"
 	is_chosen "$name" || return 0
 	is_due || { skip_group "$name" 'not due for this release; ALL=1 runs it'; return; }
+	[[ $4 == :* ]] || paths+=(go.mod go.sum) # patterns that only exclude files already cover these
+	set -- "$name" run_suite "$name" "${@:5}"
 	[ -n "$passes" ] || { group "$@"; return; }
 	times=$(hash_times) contents=$(hash_contents) commit=$(describe_commit)
 	if [ "$(head -n 1 "$pass" 2>/dev/null)" = "$contents" ]; then

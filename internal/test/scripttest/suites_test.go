@@ -12,6 +12,7 @@ import (
 // fakeSuites has two suites. The paths of the first take two lines. The second depends on the documentation, and runs
 // the command in DURING.
 const fakeSuites = `
+newest=none
 run_suite() { echo "$1" | tee -a bin/ran; [ "$1" = code ] || eval "${DURING-}"; }
 can_install_packages() { [ -z "${ELSEWHERE-}" ]; }
 skip() { echo "needs $*" >bin/output; judge_skips bin/output; }
@@ -69,32 +70,33 @@ func TestSuitesThatPassedAreSkipped(t *testing.T) {
 	runSteps(t, []string{"groups.sh", "skips.sh", "suites.sh"}, fakeSuites, steps)
 }
 
-// fakeConditions has a row for each kind of condition. There are RELEASES releases, and the newest has the tag "release".
+// fakeConditions has two rows with a turn, and two with other files. There are RELEASES releases, and the newest has the tag "release".
 const fakeConditions = `
 commits=($(seq "${RELEASES-3}")) newest=release
 run_suite() { echo "$1" >>bin/ran; }
 all_groups() {
-	when='has_turn 1' suite turn 1 '' .
-	when='has_turn 2' suite later 1 '' .
-	when='has_changed docs/*.md' suite docs 1 '' .
-	suite always 1 '' .
+	turn=1 suite turn 1 '' '*.go'
+	turn=2 suite later 1 '' '*.go'
+	suite docs 1 '' 'docs/*.md'
+	suite code 1 '' '*.go'
 }
 run_and_summarize all_groups
 `
 
 func TestRowsThatAreNotDueAreSkipped(t *testing.T) {
-	const everything = "turn later docs always"
 	runSteps(t, []string{"groups.sh", "suites.sh"}, fakeConditions, []step{
-		{what: "fresh clone", change: createRepository + " && git tag release", ran: "always", summary: "not due"},
+		{what: "fresh clone", change: createRepository + " && git tag release && echo a >main.go", ran: "code", summary: "not due"},
 		{what: "next release", env: "RELEASES=4", ran: "turn"},
 		{what: "row that is chosen by name", env: "ONLY=later", ran: "later"},
 		{what: "all rows that have not passed", env: "ALL=1", ran: "docs"},
-		{what: "forced run", env: "FORCE=1", ran: everything},
-		{what: "other file", change: "echo a >main.go", ran: "always"},
-		{what: "untracked file", change: "touch docs/new.md", ran: "docs always"},
-		{what: "committed file", change: "git add -A && git commit -q -m second && rm -r .git/test-all", ran: "docs always"},
-		{what: "deleted file", change: "git tag -f release && rm docs/guide.md", ran: "docs always"},
-		{what: "no history", change: "git checkout docs && git tag -d release", ran: "docs always"},
+		{what: "forced run", env: "FORCE=1", ran: "turn later docs code"},
+		{what: "untracked file", change: "touch docs/new.md", ran: "docs"},
+		{what: "committed files", change: "git add -A && git commit -q -m second && rm -r .git/test-all", ran: "docs code"},
+		{what: "deleted file", change: "git tag -f release && rm docs/new.md", ran: "docs"},
+		{what: "turn without a change", env: "RELEASES=4", summary: "not due"},
+		{what: "comment and import", change: `printf '// Why.\n\t"github.com/selfware/selfware/tree"\n' >>main.go`, summary: "not due"},
+		{what: "directive", change: "echo '//go:build linux' >>main.go", ran: "code"},
+		{what: "no history", change: "git checkout . && git tag -d release && rm -r .git/test-all", ran: "docs code"},
 	})
 }
 

@@ -146,7 +146,7 @@ func TestEachTestIsInExactlyOneRow(t *testing.T) {
 		"mirrortest":  "test-mirror/.*",
 		"machinetest": "test-machines/.*",
 		"daemontest":  "test-app/.*|test-backups|test-daemons|test-ports",
-		"systemdtest": "test-packages|test-systemd",
+		"systemdtest": "test-packages/.*|test-systemd",
 		"compat":      "compat/.*",
 	} {
 		t.Run(folder, func(t *testing.T) {
@@ -174,8 +174,7 @@ func TestEachPatternOfTheTableMatchesAFile(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
 		t.Skip("needs a checkout")
 	}
-	const script = `set -f; suite() { printf '%s\n' $4; case ${when-} in has_changed*) printf '%s\n' ${when#has_changed} ;; esac; }
-		. scripts/lib/suite-table.sh`
+	const script = `set -f; suite() { printf '%s\n' $4; }; . scripts/lib/suite-table.sh`
 	patterns := runBash(t, script)
 	slices.Sort(patterns)
 	for _, pattern := range slices.Compact(patterns) {
