@@ -13,7 +13,6 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/raft"
 
-	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/internal/decide"
 
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
@@ -44,11 +43,10 @@ type bareConfig struct {
 	Hosts   []string
 	Self    int
 	Profile gossip.Profile
-	OurLog  bool // wrap raft-boltdb in the checksums and guards of package raftstore
 }
 
 // bareNode runs only the libraries that a real node uses: hashicorp/raft on bolt, and memberlist. It has
-// the same timeouts as a real node, but runs no selfware code unless bareConfig.OurLog is set.
+// the same timeouts as a real node, but runs no selfware code.
 type bareNode struct {
 	cfg     bareConfig
 	raft    *raft.Raft
@@ -87,7 +85,10 @@ func (n *bareNode) openRaft() error {
 	c.HeartbeatTimeout, c.ElectionTimeout = t.Heartbeat, t.Election
 	c.LeaderLeaseTimeout, c.CommitTimeout = t.Lease, t.Commit
 	c.LogOutput, c.NoLegacyTelemetry = io.Discard, true
-	store, err := n.openStore()
+	store, err := raftboltdb.New(raftboltdb.Options{
+		Path:        filepath.Join(n.cfg.Dir, "bare.db"),
+		BoltOptions: &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
+	})
 	if err != nil {
 		return fmt.Errorf("cannot open a bare log: %w", err)
 	}
@@ -109,22 +110,6 @@ func (n *bareNode) openRaft() error {
 	}
 	n.raft, err = raft.NewRaft(c, emptyFSM{}, logs, store, snaps, trans)
 	return err
-}
-
-// bareStore stores the log, term and vote of a bare node.
-type bareStore interface {
-	raft.LogStore
-	raft.StableStore
-}
-
-func (n *bareNode) openStore() (bareStore, error) {
-	if !n.cfg.OurLog {
-		return raftboltdb.New(raftboltdb.Options{
-			Path:        filepath.Join(n.cfg.Dir, "bare.db"),
-			BoltOptions: &bbolt.Options{Timeout: time.Second, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
-		})
-	}
-	return raftstore.Open(raftstore.Config{Dir: n.cfg.Dir})
 }
 
 func (n *bareNode) openGossip() error {

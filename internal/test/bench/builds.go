@@ -22,7 +22,6 @@ const (
 	smallFileBytes   = 10_000 // on average
 	largeFiles       = 4
 	largeFileBytes   = 15 * megabyte
-	evenFiles        = 100
 )
 
 // build is a folder that stands for the result of building a program.
@@ -64,17 +63,6 @@ func (l *lab) writeMixedBuild(dir string) (*build, error) {
 		}
 	}
 	return b, b.addNoise("assets", largeFiles, l.scaleSize(largeFileBytes, 1))
-}
-
-// writeEvenBuild writes 100 text files of 1 MB.
-func (l *lab) writeEvenBuild(dir string) (*build, error) {
-	b := newBuild(dir)
-	for i := range l.scaleSize(evenFiles, 1) {
-		if err := b.addText(fmt.Sprintf("part%d.txt", i), megabyte); err != nil {
-			return nil, err
-		}
-	}
-	return b, nil
 }
 
 // writeManyFiles writes small text files into many folders.

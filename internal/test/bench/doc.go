@@ -39,7 +39,8 @@
 //
 // The median is the middle sample. p99 is the smallest sample that 99 % of the samples do not exceed;
 // with fewer than 100 samples it is the largest. Goals for a ratio are checked against the median. Goals
-// for a time are checked against the worst sample or p99, as each goal states.
+// for a time are checked against the worst sample or p99, as each goal states. A goal can carry a sentence that says
+// where the time goes, which the report prints if the goal is missed.
 //
 // The rows check themselves: a row fails if a child does not restart. Separate tests cover the
 // statistics, the goals, the tables, and real child and supervisor processes. They also check that an

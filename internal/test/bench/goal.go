@@ -25,22 +25,32 @@ func (s stat) valueIn(sum *Summary) float64 {
 type goal struct {
 	stat       stat
 	atMost     float64
-	atLeast    float64
 	maxRatio   float64 // at most this multiple of the floor
 	maxExcess  float64 // at most this much more than the floor
 	minRatio   float64 // at least this multiple of the floor
 	mustBeZero bool    // every sample must be 0
 
 	maxRatioP99 float64 // like maxRatio, but for p99; only together with maxRatio
+
+	// cause is a sentence that says where the time or the memory goes. The report prints it if the goal is missed.
+	cause string
 }
+
+// The usual goals for a figure that depends on the processor, as multiples of the floor.
+const (
+	// nearFloor applies if the floor is the same work without selfware.
+	nearFloor = 1.5
+	// twiceAsFast applies if the floor is a competing tool.
+	twiceAsFast = 0.5
+	// linearGrowth applies if the floor is the same work at a tenth of the size.
+	linearGrowth = 11
+)
 
 // format describes the goal in the given unit.
 func (g goal) format(unit string) string {
 	switch {
 	case g.atMost > 0:
 		return fmt.Sprintf("%s ≤ %s %s", g.stat, formatNumber(g.atMost), unit)
-	case g.atLeast > 0:
-		return fmt.Sprintf("%s ≥ %s %s", g.stat, formatNumber(g.atLeast), unit)
 	case g.mustBeZero:
 		return "0"
 	case g.minRatio > 0:
@@ -60,8 +70,6 @@ func (g goal) isMet(ours, floor *Summary) (met, ok bool) {
 	switch {
 	case g.atMost > 0:
 		return g.stat.valueIn(ours) <= g.atMost, true
-	case g.atLeast > 0:
-		return g.stat.valueIn(ours) >= g.atLeast, true
 	case g.mustBeZero:
 		return ours.Max == 0, true
 	case g.minRatio > 0 && floor != nil:

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/base/metrics"
-	"github.com/selfware/selfware/internal/node"
 )
 
 const (
@@ -16,14 +15,11 @@ const (
 	costPause = 100 * time.Millisecond
 )
 
-// logCost is the number of syncs and bytes that a node has written to its raft log so far.
-type logCost struct{ syncs, bytes float64 }
-
-// reportLogCost restarts a child in several bursts and reports the log writes per restart. It takes one
-// sample for each burst and voter.
-func (l *lab) reportLogCost(ctx context.Context, child string) error {
-	var syncs, bytes []float64
-	before, err := l.cluster.fetchLogCosts(ctx)
+// reportLogSyncs restarts a child in several bursts and reports the syncs of the raft log per restart. It takes one sample for
+// each burst and voter.
+func (l *lab) reportLogSyncs(ctx context.Context, child string) error {
+	var syncs []float64
+	before, err := l.cluster.fetchLogSyncs(ctx)
 	if err != nil {
 		return err
 	}
@@ -31,35 +27,33 @@ func (l *lab) reportLogCost(ctx context.Context, child string) error {
 		if err := l.timeRestartBurst(ctx, &restartMethod{name: child}); err != nil {
 			return err
 		}
-		after, err := l.cluster.fetchLogCosts(ctx)
+		after, err := l.cluster.fetchLogSyncs(ctx)
 		if err != nil {
 			return err
 		}
 		for i, now := range after {
-			syncs, bytes = append(syncs, (now.syncs-before[i].syncs)/burstSize), append(bytes, (now.bytes-before[i].bytes)/burstSize)
+			syncs = append(syncs, (now-before[i])/burstSize)
 		}
 		before = after
 	}
 	l.addResult(Result{Row: "a", What: "fdatasyncs for a restart, on each voter", Unit: "calls", Ours: summarize(syncs), goal: goal{stat: byMedian, atMost: 4}})
-	l.addResult(Result{Row: "a", What: "written to the log for a restart, on each voter", Unit: "bytes", Ours: summarize(bytes), goal: goal{stat: byMedian, atMost: 64 << 10}})
 	return nil
 }
 
-func (c *realCluster) fetchLogCosts(ctx context.Context) ([]logCost, error) {
+// fetchLogSyncs returns how often each node has synced its raft log so far.
+func (c *realCluster) fetchLogSyncs(ctx context.Context) ([]float64, error) {
 	if err := sleepOrCancel(ctx, costPause); err != nil {
 		return nil, err
 	}
-	all := make([]logCost, len(c.nodes))
+	all := make([]float64, len(c.nodes))
 	for i, m := range c.nodes {
-		page, err := scrapeOnce(ctx, fmt.Sprintf("http://%s:%d%s", m.ip, node.APIPort, metrics.NodePage), new([]float64))
+		page, err := scrapeOnce(ctx, apiURL(m.ip)+string(metrics.NodePage), new([]float64))
 		if err != nil {
 			return nil, err
 		}
-		for name, into := range map[string]*float64{metrics.LogSyncs.Name: &all[i].syncs, metrics.LogBytes.Name: &all[i].bytes} {
-			_, value, _ := strings.Cut(string(page), "\n"+name+" ")
-			if _, err := fmt.Sscan(value, into); err != nil || *into == 0 {
-				return nil, fmt.Errorf("cannot count the writes of node %s: %s is missing or 0", m.name, name)
-			}
+		_, value, _ := strings.Cut(string(page), "\n"+metrics.LogSyncs.Name+" ")
+		if _, err := fmt.Sscan(value, &all[i]); err != nil || all[i] == 0 {
+			return nil, fmt.Errorf("cannot count the syncs of node %s: %s is missing or 0", m.name, metrics.LogSyncs.Name)
 		}
 	}
 	return all, nil

@@ -49,7 +49,7 @@ func (m Machine) formatMarkdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %d cores, %s, %s, %s; load of the last minute %s. All processes share this machine.\n",
 		m.CPU, m.Cores, m.Kernel, m.Go, m.Date, m.Load)
-	for _, p := range killProfiles {
+	for _, p := range []gossip.Profile{gossip.DefaultProfile, gossip.LAN} {
 		t := decide.TimesOf(p)
 		fmt.Fprintf(&b, "Profile %s: raft heartbeat and election %v, lease %v; grace of a dead process %v; gossip probe %v.\n",
 			p, t.Election, t.Lease, t.Grace, gossip.Timing(p).ProbeInterval)

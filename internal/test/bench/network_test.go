@@ -18,7 +18,7 @@ func TestTally(t *testing.T) {
 		{served: 90 * m, server: stamp{PID: 1}}, {began: 10 * m, served: 25 * m, server: next}, {began: 19 * m, served: 22 * m, server: next},
 		{err: syscall.ECONNREFUSED}, {err: syscall.ECONNRESET}, {server: next, err: io.EOF},
 	}, 1)
-	if got.refused != 1 || got.reset != 2 || !slices.Equal(valuesInTimeOrder(got.wait), []float64{15}) || !slices.Equal(valuesInTimeOrder(got.lag), []float64{2}) {
+	if got.failed != 3 || !slices.Equal(valuesInTimeOrder(got.wait), []float64{15}) {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -33,7 +33,7 @@ func TestFreezeCountsFaults(t *testing.T) {
 	if late, double := f.countLateBytes(heard), f.countDoubleRelays(); late != 64 || double != 1 {
 		t.Errorf("%v late bytes and %v relays with two runs, want 64 and 1", late, double)
 	}
-	if _, err := f.resetDelays(); err == nil {
+	if err := f.checkResets(); err == nil {
 		t.Error("connections that were never reset pass")
 	}
 }
@@ -47,9 +47,9 @@ func TestCompare(t *testing.T) {
 		{goal{minRatio: 0.9}, "yes"}, {goal{minRatio: 1.3}, "**no**"}, {goal{mustBeZero: true}, "**no**"},
 	} {
 		l := &lab{log: io.Discard}
-		l.reportAgainstProxies(Result{goal: c.goal}, samplesByRoute{routeDirect: {5}, routeOneRelay: {12, 20}, routeTwoRelays: {30}, routeOneHAProxy: {10}})
-		if got := l.results[0].formatVerdict(); got != c.want || !strings.Contains((&Report{Results: l.results}).formatMarkdown(), "ours 12 (20); direct 5 (5)") {
-			t.Errorf("%+v: %q, want %q, and a line for the direct way", c.goal, got, c.want)
+		l.reportAgainstProxies(Result{goal: c.goal}, samplesByRoute{routeProxyd: {5}, routeOneRelay: {12, 20}, routeTwoRelays: {30}, routeOneHAProxy: {10}})
+		if got := l.results[0].formatVerdict(); got != c.want || !strings.Contains((&Report{Results: l.results}).formatMarkdown(), "ours 12 (20); systemd-socket-proxyd 5 (5)") {
+			t.Errorf("%+v: %q, want %q, and a line for the other proxy", c.goal, got, c.want)
 		}
 	}
 }

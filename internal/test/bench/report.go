@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -22,7 +23,7 @@ type Report struct {
 func (r *Report) Missed() int {
 	n := 0
 	for _, res := range r.Results {
-		if res.Met != nil && !*res.Met {
+		if res.hasMissedGoal() {
 			n++
 		}
 	}
@@ -56,8 +57,23 @@ func (r *Report) Text(w io.Writer) error {
 	for _, res := range r.Results {
 		fmt.Fprintln(t, strings.ReplaceAll(strings.Join(res.tableCells(), "\t"), "**", ""))
 	}
-	fmt.Fprint(t, r.formatOthers())
+	fmt.Fprint(t, r.formatMisses(), r.formatOthers())
 	return t.Flush()
+}
+
+// formatMisses lists the lines that have missed their goals, each with its cause.
+func (r *Report) formatMisses() string {
+	var b strings.Builder
+	for _, res := range r.Results {
+		if !res.hasMissedGoal() {
+			continue
+		}
+		if b.Len() == 0 {
+			b.WriteString("\nThe missed goals:\n\n")
+		}
+		fmt.Fprintf(&b, "- (%s) %s. %s\n", res.Row, res.What, cmp.Or(res.Cause, "The cause is not known."))
+	}
+	return b.String()
 }
 
 // formatOthers lists the figures of Result.Others, which have no column in the table.
@@ -87,12 +103,12 @@ func (r *Report) formatMarkdown() string {
 	for _, res := range r.Results {
 		fmt.Fprintf(&b, "| %s |\n", strings.Join(res.tableCells(), " | "))
 	}
+	b.WriteString(r.formatMisses())
 	b.WriteString("\nThe floors:\n\n")
 	for _, line := range r.describeFloors() {
 		b.WriteString(line)
 	}
 	b.WriteString(r.formatOthers())
-	b.WriteString(r.describeRestartBreakdown())
 	return b.String()
 }
 
@@ -105,27 +121,6 @@ func (r *Report) describeFloors() []string {
 		}
 	}
 	return lines
-}
-
-// describeRestartBreakdown splits the time of row (a) into three parts. The first floor only restarts a
-// process, the last floor also commits an entry, and a real node does both and more. So the differences
-// show what each step adds.
-func (r *Report) describeRestartBreakdown() string {
-	var loop, commit, ours *Summary
-	for _, res := range r.Results {
-		switch {
-		case res.Row == "a" && loop == nil:
-			loop, ours = res.Bare, res.Ours
-		case res.Row == "a" && res.Bare != nil:
-			commit = res.Bare // the last floor of the row
-		}
-	}
-	if commit == nil {
-		return ""
-	}
-	return fmt.Sprintf("\nWhere the time of (a) goes, by medians, for a child on a follower: %s ms are kill, wait, fork and exec; "+
-		"%s ms the request to the leader and one durable commit; %s ms all that is ours.\n",
-		formatNumber(loop.Median), formatNumber(commit.Median-loop.Median), formatNumber(ours.Median-commit.Median))
 }
 
 // The generated part is between these lines; the text around it is written by hand and kept.

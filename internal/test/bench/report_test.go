@@ -12,9 +12,9 @@ import (
 func sampleReport() *Report {
 	r := &Report{Version: "selfware-node 1.2.3", Machine: Machine{CPU: "A processor", Cores: 2, Kernel: "Linux 6.1", Go: "go1.26", Date: "2026-11-23", Load: "1.50"}}
 	for _, res := range []Result{
-		{Row: "a", What: "crash", Unit: "ms", Floor: "a loop", Bare: summarize([]float64{1, 1, 1}), Ours: summarize([]float64{3, 3, 9}), goal: goal{stat: byMedian, maxRatio: 4}},
+		{Row: "a", What: "crash", Unit: "ms", Floor: "a loop", Bare: summarize([]float64{1, 1, 1}), Ours: summarize([]float64{3, 3, 9}), goal: goal{stat: byMedian, maxRatio: 4, cause: "It forks."}},
 		{Row: "a", What: "same", Unit: "ms", Floor: "a commit", Bare: summarize([]float64{2.5}), Ours: summarize([]float64{3})},
-		{Row: "c", What: "silence", Unit: "ms", Ours: summarize([]float64{5000}), goal: goal{stat: byP99, atMost: 4000}},
+		{Row: "c", What: "silence", Unit: "ms", Ours: summarize([]float64{5000}), goal: goal{stat: byP99, atMost: 4000, cause: "It waits."}},
 		{Row: "f", What: "memory", Unit: "MiB", Ours: summarize([]float64{30})},
 	} {
 		res.evaluateGoal()
@@ -32,8 +32,8 @@ func TestMarkdown(t *testing.T) {
 		"| c | silence | ms |  |  | 5000 | 5000 | 5000 |  | p99 ≤ 4000 ms | **no** | 1 |\n",
 		"| f | memory | MiB |  |  | 30 | 30 | 30 |  |  |  | 1 |\n",
 		"- (a) a loop\n- (a) a commit\n",
-		"for a child on a follower: 1 ms are kill, wait, fork and exec; 1.5 ms the request to the leader and one durable commit; 0.5 ms all",
-		"Profile fast: raft heartbeat and election 150ms",
+		"| 1 |\n\nThe missed goals:\n\n- (c) silence. It waits.\n\nThe floors:",
+		"Profile patient: raft heartbeat and election 400ms",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)
@@ -44,13 +44,22 @@ func TestMarkdown(t *testing.T) {
 	}
 }
 
+func TestMissWithoutCauseIsListed(t *testing.T) {
+	missed := Result{Row: "q", What: "elections", Ours: summarize([]float64{1}), goal: goal{mustBeZero: true}}
+	missed.evaluateGoal()
+	if got := (&Report{Results: []Result{missed}}).formatMisses(); !strings.Contains(got, "- (q) elections. The cause is not known.") {
+		t.Errorf("the list is %q", got)
+	}
+}
+
 func TestText(t *testing.T) {
 	var b bytes.Buffer
 	if err := sampleReport().Text(&b); err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(strings.TrimSpace(b.String()), "\n")
-	if len(lines) != 5 || !strings.HasPrefix(lines[0], "ROW  WHAT") || strings.Contains(b.String(), "**") {
+	table, misses, _ := strings.Cut(b.String(), "\n\n")
+	lines := strings.Split(table, "\n")
+	if len(lines) != 5 || !strings.Contains(misses, "It waits.") || !strings.HasPrefix(lines[0], "ROW  WHAT") || strings.Contains(b.String(), "**") {
 		t.Errorf("the table is\n%s", b.String())
 	}
 }
@@ -65,7 +74,7 @@ func TestJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	a, c, f := back.Results[0], back.Results[2], back.Results[3]
-	if len(a.Ours.All) != 3 || a.Met == nil || !*a.Met || c.Met == nil || *c.Met || f.Met != nil || f.Bare != nil {
+	if len(a.Ours.All) != 3 || a.Met == nil || !*a.Met || c.Met == nil || *c.Met || a.Cause != "" || c.Cause != "It waits." || f.Met != nil || f.Bare != nil {
 		t.Errorf("JSON lost something:\n%s", b.String())
 	}
 }

@@ -20,6 +20,8 @@ type Result struct {
 	Goal string   `json:"goal,omitempty"`
 	// Met is nil if there is no goal.
 	Met *bool `json:"met,omitempty"`
+	// Cause explains a missed goal. It is empty if the goal is met.
+	Cause string `json:"cause,omitempty"`
 	// Others are measured only for comparison, and do not affect the goal.
 	Others []Other `json:"others,omitempty"`
 
@@ -32,12 +34,17 @@ type Other struct {
 	*Summary
 }
 
-// evaluateGoal fills in Goal and Met.
+// evaluateGoal fills in Goal, Met and Cause.
 func (r *Result) evaluateGoal() {
 	if met, ok := r.goal.isMet(r.Ours, r.Bare); ok {
 		r.Goal, r.Met = r.goal.format(r.Unit), &met
 	}
+	if r.hasMissedGoal() {
+		r.Cause = r.goal.cause
+	}
 }
+
+func (r *Result) hasMissedGoal() bool { return r.Met != nil && !*r.Met }
 
 // formatRatio returns the median of Ours divided by the median of the floor, or "" if there is no floor.
 func (r *Result) formatRatio() string {

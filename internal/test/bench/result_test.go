@@ -55,8 +55,6 @@ func TestGoal(t *testing.T) {
 		{goal{stat: byP99, maxExcess: 3}, floor, false, true, "p99 ≤ floor + 3 ms"},
 		{goal{stat: byMax, atMost: 20}, floor, true, true, "worst ≤ 20 ms"},
 		{goal{stat: byMax, atMost: 19}, floor, false, true, "worst ≤ 19 ms"},
-		{goal{stat: byMedian, atLeast: 4}, nil, true, true, "median ≥ 4 ms"},
-		{goal{stat: byMedian, atLeast: 5}, nil, false, true, "median ≥ 5 ms"},
 		{goal{}, floor, false, false, ""},
 	} {
 		met, ok := c.goal.isMet(ours, c.floor)
@@ -82,7 +80,7 @@ func TestChoose(t *testing.T) {
 		names []string
 		want  string
 	}{
-		{nil, "aa2bcc2dd2egfhijkll2l3l4mnn2opqq2rstuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"all"}, "aa2bcc2dd2egfhijkll2l3l4mnn2opqq2rstuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
+		{nil, "aa2bcc2dd2egfijkll2l3l4mnn2opqq2q3q4q5q6q7rsuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"all"}, "aa2bcc2dd2egfijkll2l3l4mnn2opqq2q3q4q5q6q7rsuvwxx2x3x4x5yz1z2z3z4z5z6"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
 	} {
 		chosen, err := selectRows(c.names)
 		got := ""

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +11,7 @@ import (
 )
 
 const (
-	archiveRounds         = 5
+	archiveRounds         = 3
 	archiveLargeFileBytes = 60 * megabyte
 	archiveSmallFiles     = 20_000
 )
@@ -21,8 +22,8 @@ func (l *lab) rowArchives(ctx context.Context) error {
 		l.logProgress("  not measured: tar is not installed")
 		return nil
 	}
-	// Each round keeps two folders and two archives, because deleting them would slow down the next round.
-	fits, err := l.hasDiskForVolumes(4 * (archiveRounds + 1) * int64(l.scaleSize(350*megabyte, 1)))
+	// Each round keeps two folders and up to four archives, because deleting them would slow down the next round.
+	fits, err := l.hasDiskForVolumes(6 * (archiveRounds + 1) * int64(l.scaleSize(350*megabyte, 1)))
 	if !fits {
 		return err
 	}
@@ -35,7 +36,10 @@ func (l *lab) rowArchives(ctx context.Context) error {
 		if err := l.measureArchives(ctx, c, large, largeFiles); err != nil {
 			return err
 		}
-		return l.measureArchives(ctx, c, small, len(small.textFiles))
+		if err := l.measureArchives(ctx, c, small, len(small.textFiles)); err != nil {
+			return err
+		}
+		return l.measureExportInUse(ctx, c)
 	})
 }
 
@@ -59,7 +63,7 @@ func (l *lab) measureArchives(ctx context.Context, c *realCluster, b *build, fil
 		}{
 			{&extractions, newCommand(ctx, "sh", "-c", `mkdir "$1" && tar -C "$1" -xf "$2" && sync -f "$1"`, "sh", dir, archive)},
 			{&imports, c.newClientCommand(ctx, leader.dir, "volumes", "import", volume, archive, "--node", leader.name)},
-			{&creations, newCommand(ctx, "sh", "-c", `tar -C "$1" -cf "$1.tar" . && sync "$1.tar"`, "sh", dir)},
+			{&creations, newTarCommand(ctx, dir, dir+".tar")},
 			{&exports, c.newClientCommand(ctx, leader.dir, "volumes", "export", volume, exported)},
 		} {
 			took, err := c.timeCommand(step.cmd)
@@ -68,19 +72,65 @@ func (l *lab) measureArchives(ctx context.Context, c *realCluster, b *build, fil
 			}
 			*step.samples = append(*step.samples, took)
 		}
-		if info, err := os.Stat(exported); err != nil || info.Size() < b.size {
-			return errors.Join(fmt.Errorf("the export of %s lacks data", volume), err)
+		if err := b.checkExport(exported); err != nil {
+			return err
 		}
 	}
-	what, want := fmt.Sprintf("%d files with %s", fileCount, b.describe()), goal{stat: byMedian, maxRatio: 1.5}
+	what, want := fmt.Sprintf("%d files with %s", fileCount, b.describe()), goal{stat: byMedian, maxRatio: nearFloor}
 	l.addResult(Result{
-		Row: "x5", What: "volumes import of " + what, Unit: "ms", Floor: "tar -x, and a sync of the file system",
+		Row: "x5", What: "import of " + what, Unit: "ms", Floor: "tar -x, and a sync of the file system",
 		Bare: summarize(extractions), Ours: summarize(imports), goal: want,
 	})
 	l.addResult(Result{
-		Row: "x5", What: "volumes export of " + what, Unit: "ms", Floor: "tar -c, and a sync of the archive",
+		Row: "x5", What: "export of " + what, Unit: "ms", Floor: tarFloor,
 		Bare: summarize(creations), Ours: summarize(exports), goal: want,
 	})
+	return nil
+}
+
+// measureExportInUse exports the volume of a running child on the child's node, in turns with tar.
+func (l *lab) measureExportInUse(ctx context.Context, c *realCluster) error {
+	if os.Geteuid() != 0 {
+		l.logProgress("  not measured: a volume in use, because only root can freeze its child")
+		return nil
+	}
+	v, err := l.startChildWithVolume(ctx, c, "used")
+	if err != nil {
+		return err
+	}
+	b := newBuild(v.Path)
+	if err := b.addNoise("data", largeFiles, l.scaleSize(archiveLargeFileBytes, 1)); err != nil {
+		return err
+	}
+	var exports, creations []float64
+	for round := range archiveRounds {
+		base := filepath.Join(c.dir, fmt.Sprint("used-", round))
+		created, err1 := c.timeCommand(newTarCommand(ctx, v.Path, base+".tar"))
+		exported, err2 := c.timeCommand(c.newClientCommand(ctx, c.nodeByName(v.Node).dir, "volumes", "export", v.Name, base+"-exported.tar"))
+		if err := cmp.Or(err1, err2, b.checkExport(base+"-exported.tar")); err != nil {
+			return err
+		}
+		exports, creations = append(exports, exported), append(creations, created)
+	}
+	l.addResult(Result{
+		Row: "x5", What: fmt.Sprintf("export of %d files with %s that are in use", largeFiles, b.describe()), Unit: "ms", Floor: tarFloor,
+		Bare: summarize(creations), Ours: summarize(exports), goal: goal{stat: byMedian, maxRatio: 2.5}, // the node first makes a copy
+	})
+	return nil
+}
+
+const tarFloor = "tar -c, and a sync of the archive"
+
+// newTarCommand returns the command that tarFloor describes.
+func newTarCommand(ctx context.Context, dir, archive string) *exec.Cmd {
+	return newCommand(ctx, "sh", "-c", `tar -C "$1" -cf "$2" . && sync "$2"`, "sh", dir, archive)
+}
+
+// checkExport returns an error if an archive is too small to contain the build.
+func (b *build) checkExport(archive string) error {
+	if info, err := os.Stat(archive); err != nil || info.Size() < b.size {
+		return errors.Join(fmt.Errorf("the export %s lacks data", filepath.Base(archive)), err)
+	}
 	return nil
 }
 

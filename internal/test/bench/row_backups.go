@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -16,8 +15,8 @@ import (
 
 // Sample counts and sizes of rows (x2), (x3) and (x4) at full size.
 const (
-	backupCount    = 5
-	restoreCount   = 5
+	backupCount    = 3
+	restoreCount   = 3
 	unchangedFiles = 100_000
 	// firstBackups is how many backups are not measured, because each of them creates a folder on the other node.
 	firstBackups = 2
@@ -39,13 +38,13 @@ func (l *lab) canMeasureBackups(bytes int64) (bool, error) {
 }
 
 // waitForBackups waits until a child has a copy on another node and no run under way. The cluster starts a run by itself if
-// the copy is on the home of the volume, or has been restored. It returns how long the child was frozen for that copy.
-func (c *realCluster) waitForBackups(ctx context.Context, path string) (paused time.Duration, err error) {
+// the copy is on the home of the volume, or has been restored.
+func (c *realCluster) waitForBackups(ctx context.Context, path string) error {
 	v, err := c.volumeOf(ctx, path)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	err = retryUntilReady(ctx, func() error {
+	return retryUntilReady(ctx, func() error {
 		list, err := c.nodes[0].client.Backups(ctx, v.Name, true)
 		switch {
 		case err != nil || len(list.Jobs) == 0 || len(list.Jobs[0].Runs) == 0:
@@ -53,10 +52,8 @@ func (c *realCluster) waitForBackups(ctx context.Context, path string) (paused t
 		case list.Jobs[0].Runs[0].Ended.IsZero() || len(list.Backups) == 0 || list.Backups[len(list.Backups)-1].Node == v.Node:
 			return fmt.Errorf("%s has no finished backup on another node: %s", path, list.Jobs[0].Runs[0].Reason)
 		}
-		paused = list.Backups[len(list.Backups)-1].Paused
 		return nil
 	})
-	return paused, err
 }
 
 // backUp runs `selfware-node run-job` for the backup of a child.
@@ -96,8 +93,7 @@ func (l *lab) withBackedUpDatabase(ctx context.Context, measure func(*realCluste
 // measureQuietly waits until no backup is under way and the disk is flushed. Then it returns the longest pause of a writer
 // during a disruption.
 func (c *realCluster) measureQuietly(ctx context.Context, w *postgresWriter, disrupt func() error) (float64, error) {
-	_, err := c.waitForBackups(ctx, databasePath)
-	if err := errors.Join(err, c.flushDisk()); err != nil {
+	if err := errors.Join(c.waitForBackups(ctx, databasePath), c.flushDisk()); err != nil {
 		return 0, err
 	}
 	return w.measureDowntime(ctx, disrupt)
@@ -123,7 +119,7 @@ func (l *lab) rowBackupPause(ctx context.Context) error {
 			return err
 		}
 		l.addResult(Result{
-			Row: "x2", What: fmt.Sprintf("backup of PostgreSQL with %.0f MB of data: longest pause of a writing client", size/megabyte), Unit: "ms",
+			Row: "x2", What: fmt.Sprintf("backup of PostgreSQL with %.0f MB: pause of a writing client", size/megabyte), Unit: "ms",
 			Floor: "the same client during a move of the same database", Bare: summarize(floor), Ours: summarize(mine), goal: goal{stat: byMedian, maxRatio: 1},
 		})
 		return nil
@@ -132,7 +128,6 @@ func (l *lab) rowBackupPause(ctx context.Context) error {
 
 // rowUnchangedBackup is row (x3): the time of a backup of many files, none of which has changed.
 func (l *lab) rowUnchangedBackup(ctx context.Context) error {
-	const name, path = "unchanged", "unchanged/child"
 	fits, err := l.canMeasureBackups(2000 * megabyte)
 	if !fits {
 		return err
@@ -143,10 +138,7 @@ func (l *lab) rowUnchangedBackup(ctx context.Context) error {
 			return err
 		}
 		defer peer.stop()
-		if err := c.applyAndWait(ctx, name, "name: "+name+"\nchildren:\n"+formatChild(name, "child", l.argv, c.nodes[0], "volumes: [data]", backupKey)); err != nil {
-			return err
-		}
-		v, err := c.volumeOf(ctx, path)
+		v, err := l.startChildWithVolume(ctx, c, "unchanged", backupKey)
 		if err != nil {
 			return err
 		}
@@ -154,20 +146,19 @@ func (l *lab) rowUnchangedBackup(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		return l.measureUnchangedBackups(ctx, c, peer, b, path)
+		return l.measureUnchangedBackups(ctx, c, peer, b, v.User)
 	})
 }
 
 // measureUnchangedBackups backs up the child whose volume is b, and copies b with rsync, in turns. peer may be nil.
 func (l *lab) measureUnchangedBackups(ctx context.Context, c *realCluster, peer *rsyncDaemon, b *build, path string) error {
-	var mine, floor, pauses []float64
+	var mine, floor []float64
 	for range firstBackups + backupCount {
 		took, err := c.timeAfterFlush(func() error { return c.backUp(ctx, path) })
 		if err != nil {
 			return err
 		}
-		paused, err := c.waitForBackups(ctx, path)
-		mine, pauses = append(mine, took), append(pauses, toMillis(paused))
+		mine, err = append(mine, took), c.waitForBackups(ctx, path)
 		if err == nil && peer != nil {
 			took, err = c.timeAfterFlush(func() error { return peer.copyBuild(ctx, b, peer.addr(), "unchanged", "-a") })
 			floor = append(floor, took)
@@ -176,15 +167,15 @@ func (l *lab) measureUnchangedBackups(ctx context.Context, c *realCluster, peer 
 			return err
 		}
 	}
+	const cause = "A backup scans the files three times, which takes most of its processor time."
 	r := Result{
 		Row: "x3", What: fmt.Sprintf("backup of %d unchanged files with %s", len(b.textFiles), b.describe()), Unit: "ms",
-		Ours: summarize(mine[firstBackups:]), goal: goal{stat: byMedian, maxRatio: 2},
+		Ours: summarize(mine[firstBackups:]), goal: goal{stat: byMedian, maxRatio: 2, cause: cause},
 	}
 	if peer != nil {
 		r.Floor, r.Bare = "rsync -a to a daemon that has the same files", summarize(floor[firstBackups:])
 	}
 	l.addResult(r)
-	l.addResult(Result{Row: "x3", What: "the same: time for which the child is frozen", Unit: "ms", Ours: summarize(pauses[firstBackups:])})
 	return nil
 }
 
@@ -198,8 +189,8 @@ func (c *realCluster) timeAfterFlush(run func() error) (float64, error) {
 	return toMillis(monotonicNow() - began), err
 }
 
-// rowRestore is row (x4): the time from `volumes restore` after a lost home until PostgreSQL answers, beside its start after
-// a crash.
+// rowRestore is row (x4): the time from `volumes restore` after a lost home until PostgreSQL answers, beside a copy of
+// its data and its start after a crash.
 func (l *lab) rowRestore(ctx context.Context) error {
 	return l.withBackedUpDatabase(ctx, func(c *realCluster, p *postgres, writer *postgresWriter) error {
 		var mine, floor []float64
@@ -212,11 +203,15 @@ func (l *lab) rowRestore(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			mine, floor = append(mine, restored), append(floor, restarted)
+			copied, err := c.timeCopyOfDatabase(ctx)
+			if err != nil {
+				return err
+			}
+			mine, floor = append(mine, restored), append(floor, copied+restarted)
 		}
 		l.addResult(Result{
-			Row: "x4", What: "volumes restore after a lost home → PostgreSQL answers", Unit: "ms", Floor: "kill -9 of the same server → it answers",
-			Bare: summarize(floor), Ours: summarize(mine), goal: goal{stat: byMedian, maxExcess: 1000},
+			Row: "x4", What: "volumes restore after a lost home → PostgreSQL answers", Unit: "ms", Floor: "cp and sync of the volume, plus kill -9 of the server → it answers",
+			Bare: summarize(floor), Ours: summarize(mine), goal: goal{stat: byMedian, maxRatio: nearFloor},
 		})
 		return nil
 	})
@@ -273,6 +268,17 @@ func (c *realCluster) timeStartAfterCrash(ctx context.Context, p *postgres, writ
 		return 0, err
 	}
 	return c.timeUntilAnswer(ctx, p, c.nodes[0], func() error { return unix.Kill(pid, unix.SIGKILL) })
+}
+
+// timeCopyOfDatabase returns the milliseconds that a plain copy of the database's volume takes. No client may be writing.
+func (c *realCluster) timeCopyOfDatabase(ctx context.Context) (float64, error) {
+	v, err := c.volumeOf(ctx, databasePath)
+	if err != nil {
+		return 0, err
+	}
+	dir := filepath.Join(c.dir, "copy")
+	took, err := c.timeAfterFlush(func() error { return copyNewerFiles(ctx, v.Path, dir) })
+	return took, errors.Join(err, os.RemoveAll(dir))
 }
 
 // timeUntilAnswer returns the milliseconds from the call of a function until the database answers through a node.

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 )
 
@@ -22,13 +23,13 @@ const (
 	peakGoalMiB  = 64
 )
 
-// rowBulk is row (y): memory and leases while much data is shipped and moved.
+// rowBulk is row (y): memory and leases while much data is shipped and moved. The profile is lan, as in rowLoad.
 func (l *lab) rowBulk(ctx context.Context) error {
 	fits, err := l.hasDiskForVolumes(bulkCopies * (bulkFiles + 1) * int64(l.scaleSize(bulkFileBytes, 1)))
 	if !fits {
 		return err
 	}
-	return l.withStores(ctx, func(c *realCluster) error {
+	return l.withStoresOfProfile(ctx, gossip.LAN, func(c *realCluster) error {
 		b, err := l.writeBulkBuild(c, filepath.Join(c.dir, "build"))
 		if err != nil {
 			return err
@@ -65,11 +66,7 @@ func (l *lab) writeBulkBuild(c *realCluster, dir string) (*build, error) {
 
 // measureBulkMove fills the volume of a new child, and moves it.
 func (l *lab) measureBulkMove(ctx context.Context, c *realCluster, idle []float64) error {
-	const name, path = "moved", "moved/child"
-	if err := c.applyAndWait(ctx, name, "name: "+name+"\nchildren:\n"+formatChild(name, "child", l.argv, c.nodes[0], "volumes: [data]")); err != nil {
-		return err
-	}
-	v, err := c.volumeOf(ctx, path)
+	v, err := l.startChildWithVolume(ctx, c, "moved")
 	if err != nil {
 		return err
 	}
@@ -78,12 +75,12 @@ func (l *lab) measureBulkMove(ctx context.Context, c *realCluster, idle []float6
 		return err
 	}
 	return l.measurePeaks(c, idle, "move of a volume with "+b.describe(), func(started func(pid int)) error {
-		return c.moveToNextNode(ctx, path, started)
+		return c.moveToNextNode(ctx, v.User, started)
 	})
 }
 
-// measurePeaks reports the peak memory of a command, and how far each node's memory rises above idle meanwhile. run must
-// pass its argument to runCommand.
+// measurePeaks reports one sample for the peak memory of a command, and one for how far each node's memory rises above idle
+// meanwhile. run must pass its argument to runCommand.
 func (l *lab) measurePeaks(c *realCluster, idle []float64, what string, run func(started func(pid int)) error) error {
 	var commandPID atomic.Int64
 	var mu sync.Mutex
@@ -99,17 +96,15 @@ func (l *lab) measurePeaks(c *realCluster, idle []float64, what string, run func
 			growth[i] = max(growth[i], (nodes[i]-idle[i])/1024)
 		}
 	})
-	began := monotonicNow()
 	err := run(func(pid int) { commandPID.Store(int64(pid)) })
-	took := monotonicNow() - began
 	stop()
 	if err != nil {
 		return err
 	}
-	want := goal{stat: byMax, atMost: peakGoalMiB}
-	l.addResult(Result{Row: "y", What: what, Unit: "s", Ours: summarize([]float64{took.Seconds()})})
-	l.addResult(Result{Row: "y", What: "the same: peak memory of the command", Unit: "MiB", Ours: summarize([]float64{commandPeak}), goal: want})
-	l.addResult(Result{Row: "y", What: "the same: peak memory of all processes of a node, above idle", Unit: "MiB", Ours: summarize(growth), goal: want})
+	l.addResult(Result{
+		Row: "y", What: what + ": peak memory", Unit: "MiB",
+		Ours: summarize(append(growth, commandPeak)), goal: goal{stat: byMax, atMost: peakGoalMiB},
+	})
 	return nil
 }
 

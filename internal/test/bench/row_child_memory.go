@@ -12,21 +12,17 @@ import (
 // sparePIDs is how many pids a row leaves to the rest of the machine.
 const sparePIDs = 4000
 
-// rowCrowd is row (t): the memory per child with 20,000 processes.
-func (l *lab) rowCrowd(ctx context.Context) error {
-	return l.measureMemoryPerChild(ctx, "t", 5, 20_000, goal{stat: byMedian, atMost: 24}, "memory of its own that a node needs for each of its 4,000 children (20,000 on five voters)")
-}
-
-// measureMemoryPerChild starts a new cluster and reports how much memory its nodes need for each child.
-func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, children int, want goal, what string) error {
+// measureFullNodeMemory starts a single node, and reports how much memory it needs for each of many children.
+func (l *lab) measureFullNodeMemory(ctx context.Context) error {
+	children := l.scaleSize(fullNodeChildren, 1)
 	if free := freePIDs(); free < children+sparePIDs {
 		l.logProgress("  not measured: %d children, since only %d pids are free; raise kernel.pid_max", children, free)
 		return nil
 	}
-	return l.withEmptyCluster(gossip.LAN, func(c *realCluster) error {
+	return l.withEmptyCluster(gossip.DefaultProfile, func(c *realCluster) error {
 		l.cluster = c
 		defer func() { l.cluster = nil }()
-		if err := c.growTo(ctx, nodes); err != nil {
+		if err := c.growTo(ctx, 1); err != nil {
 			return err
 		}
 		before, err := c.sampleSettledMemory(ctx)
@@ -41,7 +37,8 @@ func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, chil
 			return err
 		}
 		l.addResult(Result{
-			Row: row, What: what, Unit: "KiB", Ours: summarize(growthPerChild(before, after, children/nodes)), goal: want,
+			Row: "f", What: fmt.Sprintf("the same for %d on a single node", children), Unit: "KiB",
+			Ours: summarize(growthPerChild(before, after, children)), goal: goal{stat: byMedian, atMost: 16},
 		})
 		return nil
 	})

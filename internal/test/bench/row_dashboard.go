@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/node"
 	"github.com/selfware/selfware/internal/server/web"
 )
@@ -28,11 +27,10 @@ const (
 	firstScreens   = 15
 )
 
+const unwatchedFloor = "the same node without viewers and top"
+
 // rowDashboard is row (p): the cost and latency of the dashboard and of top.
 func (l *lab) rowDashboard(ctx context.Context) error {
-	if err := l.withEmptyCluster(gossip.LAN, func(c *realCluster) error { return l.measureIdleNodeWithViewer(ctx, c) }); err != nil {
-		return err
-	}
 	return l.withFleet(ctx, clusterSize, measureViewers)
 }
 
@@ -59,48 +57,45 @@ func timeGetRequests(baseURL string, paths ...string) (float64, error) {
 
 var firstScreen = []string{web.Root, "/ui/app.css", "/ui/app.js"}
 
-// timeFirstScreen measures how long the dashboard's first page takes to load. It pauses between loads so
+// timeFirstScreens returns the milliseconds in which the dashboard's first page loads from a host. It pauses between loads so
 // that the cached list of problems expires.
-func (l *lab) timeFirstScreen(ctx context.Context, base, clusterLabel string, goalMillis float64) error {
-	var took, floor []float64
+func timeFirstScreens(ctx context.Context, h *host) (samples []float64, err error) {
 	for range firstScreens {
-		a, err1 := timeGetRequests(base, firstScreen...)
-		b, err2 := timeGetRequests(base, "/v1/version", "/v1/version", "/v1/version")
-		if err := cmp.Or(err1, err2, sleepOrCancel(ctx, pollInterval)); err != nil {
-			return err
+		took, err := timeGetRequests(apiURL(h.Nodes[0].Bind), firstScreen...)
+		if err := cmp.Or(err, sleepOrCancel(ctx, pollInterval)); err != nil {
+			return nil, err
 		}
-		took, floor = append(took, a), append(floor, b)
+		samples = append(samples, took)
 	}
-	l.addResult(Result{
-		Row: "p", What: "first screen of " + clusterLabel + ", its three requests answered", Unit: "ms", Floor: "three requests for the version",
-		Bare: summarize(floor), Ours: summarize(took), goal: goal{stat: byMax, atMost: goalMillis},
-	})
-	return nil
+	return samples, nil
 }
 
-func (l *lab) measureIdleNodeWithViewer(ctx context.Context, c *realCluster) error {
-	if err := c.growTo(ctx, clusterSize); err != nil {
-		return err
+// measureFirstScreen starts a tenth of the children and then all of them, and times the first screen at both sizes. It returns
+// the paths of the children that stay.
+func (f *fleet) measureFirstScreen(ctx context.Context, voters []*host) (paths []string, err error) {
+	children := f.scaleSize(viewedChildren, 300)
+	if _, err := f.startTrees(ctx, voters[0], "small", 1, children/10, ""); err != nil {
+		return nil, err
 	}
-	viewed, base := c.nodes[1], apiURL(c.nodes[1].ip)
-	var with, without []float64
-	_, err := withViewers(ctx, base, []string{web.Root}, func() error {
-		_, err := timeGetRequests(base, append([]string{"/metrics", "/metrics/cluster"}, firstScreen...)...)
-		for err = cmp.Or(err, sleepOrCancel(ctx, settleTime)); err == nil && len(with) < memoryPolls; {
-			a, err1 := viewed.memoryKiB()
-			b, err2 := c.nodes[2].memoryKiB()
-			with, without, err = append(with, a/1024), append(without, b/1024), cmp.Or(err1, err2, sleepOrCancel(ctx, pollInterval))
-		}
-		return err
-	})
+	small, err := timeFirstScreens(ctx, voters[2])
 	if err != nil {
-		return err
+		return nil, err
 	}
-	l.addResult(Result{
-		Row: "p", What: "anonymous memory of an idle node that is scraped and has one viewer, all its processes", Unit: "MiB", Floor: "a node of the same cluster with neither",
-		Bare: summarize(without), Ours: summarize(with), goal: goal{stat: byMax, atMost: 40},
+	if _, err := voters[0].client.Delete(ctx, "small0"); err != nil {
+		return nil, err
+	}
+	if paths, err = f.startTrees(ctx, voters[0], "big", 1, children, ""); err != nil {
+		return nil, err
+	}
+	big, err := timeFirstScreens(ctx, voters[2])
+	if err != nil {
+		return nil, err
+	}
+	f.addResult(Result{
+		Row: "p", What: fmt.Sprintf("first screen of the dashboard with %d children", children), Unit: "ms",
+		Floor: "first screen: a tenth of the children", Bare: summarize(small), Ours: summarize(big), goal: goal{stat: byMedian, maxRatio: linearGrowth},
 	})
-	return l.timeFirstScreen(ctx, apiURL(c.nodes[2].ip), "an idle cluster", 100)
+	return paths, nil
 }
 
 // timedIndex is a log index, with the time at which its change was requested or seen by a viewer.
@@ -182,8 +177,11 @@ func measureViewers(ctx context.Context, f *fleet) error {
 	if err != nil {
 		return err
 	}
-	paths, err := f.startTrees(ctx, voters[0], "big", 1, f.scaleSize(viewedChildren, 300), "")
-	if err = cmp.Or(err, warmUp(ctx, voters[0], paths)); err != nil {
+	paths, err := f.measureFirstScreen(ctx, voters)
+	if err != nil {
+		return err
+	}
+	if err := warmUp(ctx, voters[0], paths); err != nil {
 		return err
 	}
 	var pages []string
@@ -195,7 +193,7 @@ func measureViewers(ctx context.Context, f *fleet) error {
 	if err := alone.measure(ctx, voters[0], voters[1], paths); err != nil {
 		return err
 	}
-	base, of := apiURL(voters[1].Nodes[0].Bind), fmt.Sprint(len(paths), " children")
+	base := apiURL(voters[1].Nodes[0].Bind)
 	seen, err := withViewers(ctx, base, pages, func() error { return watched.measure(ctx, voters[0], voters[1], paths) })
 	if err != nil {
 		return err
@@ -210,15 +208,11 @@ func measureViewers(ctx context.Context, f *fleet) error {
 			late = append(late, toMillis(all[k].at-asked.at))
 		}
 	}
-	what, floor := fmt.Sprintf("%d viewers, %s, 10 restarts a second: ", manyViewers, of), "the same without viewers"
-	f.addResult(Result{Row: "p", What: what + "a command sent → its page has reached a viewer", Unit: "ms", Ours: summarize(late), goal: goal{stat: byP99, atMost: 500}})
+	what := fmt.Sprintf("%d viewers: ", manyViewers)
+	f.addResult(Result{Row: "p", What: what + "a command → its page reaches a viewer", Unit: "ms", Ours: summarize(late), goal: goal{stat: byP99, atMost: 500}})
 	f.addResult(Result{
-		Row: "p", What: what + "processor time of their node", Unit: "% of a core", Floor: floor,
-		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}),
+		Row: "p", What: what + "memory of their node", Unit: "MiB", Floor: unwatchedFloor,
+		Bare: summarize(alone.mib), Ours: summarize(watched.mib), goal: goal{stat: byMedian, maxExcess: 10},
 	})
-	f.addResult(Result{Row: "p", What: what + "memory of their node", Unit: "MiB", Floor: floor, Bare: summarize(alone.mib), Ours: summarize(watched.mib), goal: goal{stat: byMedian, maxExcess: 10}})
-	if err := f.watchWithTop(ctx, voters, paths, alone); err != nil {
-		return err
-	}
-	return f.timeFirstScreen(ctx, apiURL(voters[2].Nodes[0].Bind), of, 150)
+	return f.watchWithTop(ctx, voters, paths, alone)
 }

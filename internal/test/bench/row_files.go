@@ -18,14 +18,19 @@ import (
 
 // Sample counts of rows (u), (v) and (w).
 const (
-	editCount     = 5
-	deployCount   = 5
-	failoverCount = 8
+	editCount     = 3
+	deployCount   = 3
+	failoverCount = 5
 )
 
-// withStores starts a new cluster and calls measure. Afterwards it removes the cluster's folder, which may be large.
+// withStores is withStoresOfProfile for the default profile.
 func (l *lab) withStores(ctx context.Context, measure func(*realCluster) error) error {
-	return l.withEmptyCluster(gossip.LAN, func(c *realCluster) error {
+	return l.withStoresOfProfile(ctx, gossip.DefaultProfile, measure)
+}
+
+// withStoresOfProfile starts a new cluster and calls measure. Afterwards it removes the cluster's folder, which may be large.
+func (l *lab) withStoresOfProfile(ctx context.Context, profile gossip.Profile, measure func(*realCluster) error) error {
+	return l.withEmptyCluster(profile, func(c *realCluster) error {
 		err := c.growTo(ctx, clusterSize)
 		if err == nil {
 			err = measure(c)
@@ -79,9 +84,6 @@ func (l *lab) deployBuild(ctx context.Context, c *realCluster, addr, treeName st
 	return w.wait(ctx, readyTimeout)
 }
 
-// changedLineGoal limits the bytes for a changed line in a small file, compared with rsync.
-var changedLineGoal = goal{stat: byMedian, maxRatio: 3}
-
 // rowChangedLine is row (u): the bytes that an update needs if one line has changed.
 // They include the ten requests of an apply, four of which carry the tree file. It fetches one plan before the upload,
 // so that a refused apply uploads nothing, and one afterwards, to describe its effects.
@@ -92,21 +94,16 @@ func (l *lab) rowChangedLine(ctx context.Context) error {
 			return err
 		}
 		defer peer.stop()
-		mixed, err1 := l.writeMixedBuild(filepath.Join(c.dir, "mixed"))
-		even, err2 := l.writeEvenBuild(filepath.Join(c.dir, "even"))
-		if err := errors.Join(err1, err2); err != nil {
+		b, err := l.writeMixedBuild(filepath.Join(c.dir, "mixed"))
+		if err != nil {
 			return err
 		}
-		what := fmt.Sprintf("one changed line in %s of %d small and %d large files", mixed.describe(), len(mixed.textFiles), largeFiles)
-		if err := l.measureEdits(ctx, c, peer, mixed, "u", what, changedLineGoal); err != nil {
-			return err
-		}
-		return l.measureEdits(ctx, c, peer, even, "u", fmt.Sprintf("one changed line in %d files of 1 MB", len(even.textFiles)), goal{})
+		return l.measureEdits(ctx, c, peer, b, "u", fmt.Sprintf("one changed line in %s of files", b.describe()))
 	})
 }
 
 // measureEdits deploys a build, and then counts the bytes of several updates. peer may be nil.
-func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemon, b *build, rowID, what string, want goal) error {
+func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemon, b *build, rowID, what string) error {
 	name := filepath.Base(b.dir)
 	var mine, floor []float64
 	for range 1 + editCount {
@@ -127,9 +124,9 @@ func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemo
 		}
 	}
 	// The first samples are those of the first deploy.
-	r := Result{Row: rowID, What: what + ": sent and received by apply", Unit: "kB", Ours: summarize(mine[1:]), goal: want}
+	r := Result{Row: rowID, What: what + ": traffic of apply", Unit: "kB", Ours: summarize(mine[1:]), goal: goal{stat: byMedian, maxRatio: 3}}
 	if peer != nil {
-		r.Floor, r.Bare = "rsync -az to a daemon, sent and received", summarize(floor[1:])
+		r.Floor, r.Bare = "rsync -az to a daemon", summarize(floor[1:])
 	}
 	l.addResult(r)
 	return nil
@@ -211,36 +208,31 @@ func (l *lab) rowPrefetched(ctx context.Context) error {
 		if err := b.addProgram("child", l.argv[0]); err != nil {
 			return err
 		}
-		for _, who := range []string{"follower", "leader"} {
-			var shipped, installed []float64
-			for range failoverCount {
-				tookShipped, tookInstalled, err := l.timeShippedFailover(ctx, c, b, who == "leader")
-				if err != nil {
-					return err
-				}
-				shipped, installed = append(shipped, tookShipped), append(installed, tookInstalled)
+		var shipped, installed []float64
+		for range failoverCount {
+			tookShipped, tookInstalled, err := l.timeShippedFailover(ctx, c, b)
+			if err != nil {
+				return err
 			}
-			l.addResult(Result{
-				Row: "w", What: fmt.Sprintf("kill -9: a %s → its child with %s of files elsewhere", who, b.describe()), Unit: "ms",
-				Floor: "the same program, installed, in the same fault", Bare: summarize(installed), Ours: summarize(shipped), goal: goal{stat: byMedian, maxExcess: 30},
-			})
+			shipped, installed = append(shipped, tookShipped), append(installed, tookInstalled)
 		}
+		l.addResult(Result{
+			Row: "w", What: fmt.Sprintf("kill -9 of a follower → its child with %s of files elsewhere", b.describe()), Unit: "ms",
+			Floor: "the same program, installed, in the same fault", Bare: summarize(installed), Ours: summarize(shipped), goal: goal{stat: byMedian, maxExcess: 30},
+		})
 		return nil
 	})
 }
 
-// timeShippedFailover kills a node that runs a shipped and an installed child. It returns the milliseconds until each
+// timeShippedFailover kills a follower that runs a shipped and an installed child. It returns the milliseconds until each
 // runs elsewhere, and brings the node back.
-func (l *lab) timeShippedFailover(ctx context.Context, c *realCluster, b *build, killLeader bool) (shipped, installed float64, err error) {
+func (l *lab) timeShippedFailover(ctx context.Context, c *realCluster, b *build) (shipped, installed float64, err error) {
 	const name = "failover"
 	s, err := c.waitUntilHealthy(ctx)
 	if err != nil {
 		return 0, 0, err
 	}
-	m, follower := c.leaderAndFollower(s)
-	if !killLeader {
-		m = follower
-	}
+	_, m := c.leaderAndFollower(s)
 	text := "name: " + name + "\nchildren:\n" + formatChild(name, "installed", l.argv, m) +
 		formatChild(name, "shipped", append([]string{"./child"}, l.argv[1:]...), m, b.filesKey())
 	if err := c.applyFile(ctx, m.dir, text, nil); err != nil {

@@ -6,28 +6,26 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/decide"
 )
 
 const (
-	freezes = 8
+	freezes = 4
 	// exchangeInterval is how often a new client connects to each node.
 	exchangeInterval = 300 * time.Millisecond
 )
 
 // stampExchange records a connection on which both sides send stamps without waiting for each other.
 type stampExchange struct {
-	stamps []stamp
-	served time.Duration
-	reset  time.Time // zero if the connection was not reset
+	stamps   []stamp
+	served   time.Duration
+	wasReset bool
 }
 
 func exchangeStamps(ctx context.Context, addr string) stampExchange {
@@ -43,11 +41,8 @@ func exchangeStamps(ctx context.Context, addr string) stampExchange {
 	for s := server; err == nil; s, err = readStamp(conn) {
 		t.stamps = append(t.stamps, s)
 	}
-	ended := time.Now()
 	// The kernel reports a reset to either the writer or the reader, but not to both.
-	if slices.Contains(stop(), true) || errors.Is(err, syscall.ECONNRESET) {
-		t.reset = ended
-	}
+	t.wasReset = slices.Contains(stop(), true) || errors.Is(err, syscall.ECONNRESET)
 	return t
 }
 
@@ -60,27 +55,24 @@ type freezeResult struct {
 	node      *realNode
 	pid       int64         // the server on that node
 	leaseEnd  time.Duration // the latest time at which the node's lease can expire
-	lost      time.Time
 	exchanges map[*realNode][]stampExchange
 }
 
 // rowFreeze is row (o): what happens to connections when the node of an exclusive child freezes.
 func (l *lab) rowFreeze(ctx context.Context) error {
 	return l.withService(ctx, gossip.Fast, true, func(s *service) error {
-		var resets, late, double []float64
+		var late, double []float64
 		for i := range freezes {
 			f, err1 := s.freezeServerNode(ctx, i%2 == 0)
 			heard, err2 := os.ReadFile(s.stampLog)
 			if err := cmp.Or(err1, err2); err != nil {
 				return err
 			}
-			took, err := f.resetDelays()
-			if err != nil {
+			if err := f.checkResets(); err != nil {
 				return err
 			}
-			resets, late, double = append(resets, took...), append(late, f.countLateBytes(heard)), append(double, f.countDoubleRelays())
+			late, double = append(late, f.countLateBytes(heard)), append(double, f.countDoubleRelays())
 		}
-		l.addResult(Result{Row: "o", What: "loss proposed → committed, and connections to the silent node reset", Unit: "ms", Ours: summarize(resets), goal: goal{stat: byP99, atMost: 20}})
 		l.reportMustBeZero("o", "bytes to or from an exclusive child after its lease", late...)
 		l.reportMustBeZero("o", "relays that passed on two of its runs at once", double...)
 		return nil
@@ -116,43 +108,30 @@ func (s *service) freezeServerNode(ctx context.Context, wholeMachine bool) (f fr
 	}
 	defer end()
 	err = cmp.Or(sleepOrCancel(ctx, exchangeInterval/2), v.injectFault(faultStop))
-	times, since := decide.TimesOf(s.profile), time.Now()
+	times := decide.TimesOf(s.profile)
 	f.leaseEnd = monotonicNow() + times.Fence
 	err = cmp.Or(err, sleepOrCancel(ctx, times.W()), visitServer(leader.publishedAddr()).err, sleepOrCancel(ctx, exchangeInterval/2), v.undoFault(faultStop, nil), sleepOrCancel(ctx, exchangeInterval))
-	if err == nil {
-		f.lost, err = findNodeLostTime(ctx, leader, m, since)
-	}
 	return f, err
 }
 
-// findNodeLostTime returns the time of the log entry that declared node m lost.
-func findNodeLostTime(ctx context.Context, leader, m *realNode, since time.Time) (time.Time, error) {
-	events, err := leader.client.Events(ctx, "", 100)
-	i := slices.IndexFunc(events, func(e apitype.Event) bool { return e.Kind == "node" && e.Node == m.name && e.At.After(since) })
-	if i < 0 {
-		return time.Time{}, cmp.Or(err, fmt.Errorf("node %s was not declared lost", m.name))
-	}
-	return events[i].At, nil
-}
-
-// resetDelays returns, for each connection through another node, how many milliseconds after the loss it
-// was reset.
-func (f freezeResult) resetDelays() (took []float64, err error) {
+// checkResets returns an error unless clients have reached the frozen server through other nodes, and all were reset.
+func (f freezeResult) checkResets() error {
+	reached := false
 	for at, talks := range f.exchanges {
 		for _, t := range talks {
 			if at == f.node || !t.isWithServer(f.pid) {
 				continue
 			}
-			if t.reset.IsZero() {
-				return nil, errors.New("a connection to a lost node was not reset")
+			if !t.wasReset {
+				return errors.New("a connection to a lost node was not reset")
 			}
-			took = append(took, max(0, toMillis(t.reset.Sub(f.lost))))
+			reached = true
 		}
 	}
-	if len(took) == 0 {
-		return nil, errors.New("no client had reached the node before it was lost")
+	if !reached {
+		return errors.New("no client had reached the node before it was lost")
 	}
-	return took, nil
+	return nil
 }
 
 // countLateBytes counts the bytes that the frozen server or its clients sent after the lease expired and

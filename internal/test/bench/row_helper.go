@@ -2,16 +2,15 @@ package bench
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/selfware/selfware/gossip"
 )
 
-// rowLimitedRestart is row (a2): the restart of children that start through the helper, compared with a plain
+// rowLimitedRestart is row (a2): the restart of a child that starts through the helper, compared with a plain
 // child on the same follower.
 func (l *lab) rowLimitedRestart(ctx context.Context) error {
-	if err := l.ensureClusters(ctx, gossip.LAN); err != nil {
+	if err := l.ensureClusters(ctx, gossip.DefaultProfile); err != nil {
 		return err
 	}
 	s, err := l.cluster.waitUntilHealthy(ctx)
@@ -19,24 +18,18 @@ func (l *lab) rowLimitedRestart(ctx context.Context) error {
 		return err
 	}
 	_, follower := l.cluster.leaderAndFollower(s)
-	trees := []string{"plain", "limited", "sandboxed"}
-	keys := []string{"", "ulimits: {nofile: 1024}, ", fmt.Sprintf("writes: [%q], ", l.dir)}
-	var methods []*restartMethod
-	for i, name := range trees {
-		text, paths := buildTreeFile(name, l.argv, 1, follower.name)
-		if err := l.cluster.applyAndWait(ctx, name, strings.Replace(text, "run: [", keys[i]+"run: [", 1)); err != nil {
-			return err
-		}
-		methods = append(methods, &restartMethod{name: paths[0]})
-	}
-	if err := l.timeRestartsInTurns(ctx, restartCount, methods...); err != nil {
+	text, _ := buildTreeFile("limited", l.argv, 2, follower.name)
+	if err := l.cluster.applyAndWait(ctx, "limited", strings.Replace(text, "run: [", "ulimits: {nofile: 1024}, run: [", 1)); err != nil {
 		return err
 	}
-	for i, key := range []string{"ulimits", "writes"} {
-		l.addResult(Result{
-			Row: "a2", What: "crash → main(), child with " + key, Unit: "ms", Floor: "a plain child on the same follower",
-			Bare: summarize(methods[0].samples), Ours: summarize(methods[i+1].samples), goal: goal{stat: byMedian, maxRatio: 1.5},
-		})
+	limited, plain := &restartMethod{name: "limited/c0"}, &restartMethod{name: "limited/c1"}
+	if err := l.timeRestartsInTurns(ctx, restartCount, plain, limited); err != nil {
+		return err
 	}
-	return l.deleteTrees(ctx, trees...)
+	const cause = "The child starts through a helper, and nearly all of the extra time goes to starting the helper's Go runtime."
+	l.addResult(Result{
+		Row: "a2", What: "crash → main(), child with ulimits", Unit: "ms", Floor: "a plain child on the same follower",
+		Bare: summarize(plain.samples), Ours: summarize(limited.samples), goal: goal{stat: byMedian, maxRatio: nearFloor, cause: cause},
+	})
+	return l.cluster.deleteTree(ctx, "limited")
 }

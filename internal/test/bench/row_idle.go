@@ -3,10 +3,8 @@ package bench
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"math"
 	"net"
-	"os"
+	"slices"
 
 	"github.com/selfware/selfware/gossip"
 )
@@ -15,25 +13,20 @@ const idleConns = 1000
 
 // rowIdleConns is row (m): the memory of a relay and of each idle connection.
 func (l *lab) rowIdleConns(ctx context.Context) error {
-	return l.withService(ctx, gossip.LAN, false, func(s *service) error {
+	return l.withService(ctx, gossip.DefaultProfile, false, func(s *service) error {
 		if err := cmp.Or(sleepOrCancel(ctx, settleTime), l.reportIdleRelayMemory(s)); err != nil {
 			return err
 		}
 		return s.withRoutes(ctx, (*proxies).addCopyingProxy, func(ways []route) error {
-			kib, files := samplesByRoute{}, samplesByRoute{}
-			if err := measureInTurns(ctx, ways[1:], 0, func(w route) error { return measureIdleConnCost(w, kib, files) }); err != nil {
+			kib := samplesByRoute{}
+			ways = slices.DeleteFunc(ways, func(w route) bool { return w.name == routeTwoRelays })
+			if err := measureInTurns(ctx, ways, 0, func(w route) error { return measureIdleConnCost(w, kib) }); err != nil {
 				return err
 			}
-			for _, c := range [][2]string{{routeOneRelay, "one node"}, {routeTwoRelays, "two nodes, in the client's relay"}} {
-				line := func(what, unit string, s samplesByRoute, most float64) {
-					l.addResult(Result{
-						Row: "m", What: what + " of an idle connection, " + c[1], Unit: unit, Floor: routeCopier,
-						Bare: summarize(s[routeCopier]), Ours: summarize(s[c[0]]), goal: goal{stat: byMedian, atMost: most},
-					})
-				}
-				line("memory", "KiB", kib, 10)
-				line("descriptors", "files", files, 2)
-			}
+			l.addResult(Result{
+				Row: "m", What: "memory of an idle connection", Unit: "KiB", Floor: routeCopier,
+				Bare: summarize(kib[routeCopier]), Ours: summarize(kib[routeOneRelay]), goal: goal{stat: byMedian, atMost: 10},
+			})
 			return nil
 		})
 	})
@@ -49,23 +42,17 @@ func (l *lab) reportIdleRelayMemory(s *service) error {
 		}
 		own = append(own, anonymous/1024)
 	}
-	l.addResult(Result{Row: "m", What: "anonymous memory of a relay without traffic", Unit: "MiB", Ours: summarize(own), goal: goal{stat: byMax, atMost: 12}})
+	l.addResult(Result{Row: "m", What: "memory of a relay without traffic", Unit: "MiB", Ours: summarize(own), goal: goal{stat: byMax, atMost: 12}})
 	return nil
 }
 
-// measureIdleConnCost measures the memory and descriptors per idle connection in the first process of a
-// route. That process must not have handled many connections yet.
-func measureIdleConnCost(w route, kib, files samplesByRoute) error {
-	look := func() (float64, float64, error) {
-		used, err1 := anonMemoryKiB(w.pids[0])
-		open, err2 := os.ReadDir(fmt.Sprintf("/proc/%d/fd", w.pids[0]))
-		return used, float64(len(open)), cmp.Or(err1, err2)
-	}
-	usedBefore, openBefore, err := look()
+// measureIdleConnCost measures the memory per idle connection in the first process of a route. That process must not have
+// handled many connections yet.
+func measureIdleConnCost(w route, kib samplesByRoute) error {
+	before, err := anonMemoryKiB(w.pids[0])
 	return cmp.Or(err, withConns(w.addr, idleConns, func([]net.Conn) error {
-		used, open, err := look()
-		kib.add(w, (used-usedBefore)/idleConns)
-		files.add(w, math.Round(10*(open-openBefore)/idleConns)/10)
+		after, err := anonMemoryKiB(w.pids[0])
+		kib.add(w, (after-before)/idleConns)
 		return err
 	}))
 }

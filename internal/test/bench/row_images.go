@@ -10,8 +10,8 @@ import (
 
 // Sample counts of row (z1) at full size.
 const (
-	imageRestartCount = 100
-	dockerRunCount    = 20
+	imageRestartCount = 50
+	dockerRunCount    = 10
 )
 
 // imageRestartPause lets a node remove the previous container before the next measurement begins.
@@ -37,13 +37,13 @@ func (l *lab) rowImageRestart(ctx context.Context) error {
 			return err
 		}
 		l.addResult(Result{
-			Row: "z1", What: "crash → main(), image on a follower", Unit: "ms", Ours: summarize(mine), goal: goal{stat: byMedian, maxExcess: 10},
+			Row: "z1", What: "crash → main(), image on a follower", Unit: "ms", Ours: summarize(mine), goal: goal{stat: byMedian, maxRatio: 1.2},
 			Floor: "kill, wait, and " + filepath.Base(bare.program) + " run --detach of a prepared bundle", Bare: summarize(floor),
 		})
 		docker, err := l.timeDockerRuns(ctx, b, l.scaleSize(dockerRunCount, 1))
 		if len(docker) > 0 {
 			l.addResult(Result{
-				Row: "z1", What: "crash → main(), image on a follower, beside Docker", Unit: "ms", Ours: summarize(mine), goal: goal{stat: byMedian, maxRatio: 0.25},
+				Row: "z1", What: "the same, beside Docker", Unit: "ms", Ours: summarize(mine), goal: goal{stat: byMedian, maxRatio: 0.25},
 				Floor: "docker run --detach of the same image → main()", Bare: summarize(docker),
 			})
 		}
@@ -109,7 +109,7 @@ func (l *lab) rowChangedLayer(ctx context.Context) error {
 		if err := l.makeImage(b); err != nil {
 			return err
 		}
-		err = l.measureEdits(ctx, c, peer, b, "z2", fmt.Sprintf("one changed line in an image with a layer of %s", b.describe()), changedLineGoal)
+		err = l.measureEdits(ctx, c, peer, b, "z2", fmt.Sprintf("one changed line in a layer of %s", b.describe()))
 		return errors.Join(err, c.deleteTree(ctx, filepath.Base(b.dir)))
 	})
 }

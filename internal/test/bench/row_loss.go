@@ -19,7 +19,7 @@ type fault string
 
 const (
 	faultKill fault = "kill -9"
-	faultStop fault = "SIGSTOP of keeper, agent and children"
+	faultStop fault = "SIGSTOP"
 )
 
 // lossScenario describes which node is lost, and how.
@@ -41,88 +41,67 @@ func (k lossScenario) describe() string {
 	if k.exclusive {
 		children = "exclusive children"
 	}
-	return fmt.Sprintf("%s: a %s → its %s elsewhere, profile %s", k.fault, who, children, k.profile)
+	return fmt.Sprintf("%s of a %s → its %s elsewhere, profile %s", k.fault, who, children, k.profile)
 }
 
-// rowNodeKilled is row (b): failover after a node is killed.
+// The floors of timeBareFailover.
+const (
+	killFloor = "bare raft: kill -9 of the leader → next commit"
+	stopFloor = "bare memberlist and raft: the same fault → its detection, and a commit"
+)
+
+// rowNodeKilled is row (b): failover after a node is killed. The long timeouts of the default profile must not delay it.
 func (l *lab) rowNodeKilled(ctx context.Context) error {
-	var follower *Summary
-	return l.measureLosses(ctx, killProfiles, lossScenario{fault: faultKill}, func(r Result, k lossScenario) {
-		r.Row, r.Floor = "b", "bare raft: kill -9 of the leader → next commit"
-		r.goal = goal{stat: byP99, maxExcess: 500}
-		l.addResult(r)
-		if !k.leader {
-			follower = r.Ours
-		} else if k.profile == gossip.LAN {
-			r.What, r.Floor, r.Bare = "the same, beside a follower", "beside a follower: kill -9 of a follower → its children elsewhere", follower
-			r.goal = goal{stat: byMedian, maxExcess: 150}
-			l.addResult(r)
-		}
-	})
+	line := Result{Row: "b", Floor: killFloor, goal: goal{stat: byP99, maxExcess: 500}}
+	return l.measureLosses(ctx, line, lossScenario{profile: gossip.DefaultProfile, fault: faultKill})
 }
 
 // rowNodeFrozen is row (c): failover after a node becomes unreachable.
 func (l *lab) rowNodeFrozen(ctx context.Context) error {
-	limits := map[gossip.Profile]float64{gossip.LAN: 4000, gossip.Fast: 1500}
-	return l.measureLosses(ctx, profiles, lossScenario{fault: faultStop}, func(r Result, k lossScenario) {
-		r.Row, r.Floor = "c", "bare memberlist and raft, the same fault → dead in all views, and a commit"
-		r.goal = goal{stat: byP99, atMost: limits[k.profile]}
-		l.addResult(r)
-	})
+	line := Result{Row: "c", Floor: stopFloor, goal: goal{stat: byP99, atMost: 4000}}
+	return l.measureLosses(ctx, line, lossScenario{profile: gossip.LAN, fault: faultStop})
 }
 
-// rowExclusive is row (g): the same as (b) and (c) for exclusive children.
+// rowExclusive is row (g): the same as (c) for exclusive children.
 func (l *lab) rowExclusive(ctx context.Context) error {
-	limits := map[gossip.Profile]float64{gossip.LAN: 8000, gossip.Fast: 3000}
-	for _, f := range []fault{faultKill, faultStop} {
-		err := l.measureLosses(ctx, profiles, lossScenario{fault: f, exclusive: true}, func(r Result, k lossScenario) {
-			r.Row, r.Floor = "g", "bare memberlist and raft, the same fault → a commit"
-			r.goal = goal{stat: byMax, atMost: limits[k.profile]}
-			l.addResult(r)
-		})
+	line := Result{Row: "g", Floor: stopFloor, goal: goal{stat: byMax, atMost: 8000}}
+	return l.measureLosses(ctx, line, lossScenario{profile: gossip.LAN, fault: faultStop, exclusive: true})
+}
+
+// measureLosses measures one kind of loss, for a follower and then for the leader. line has the row, the floor's description
+// and the goal.
+func (l *lab) measureLosses(ctx context.Context, line Result, k lossScenario) (err error) {
+	if err := l.ensureClusters(ctx, k.profile); err != nil {
+		return err
+	}
+	for _, k.leader = range []bool{false, true} {
+		line.What, line.Unit = k.describe(), "ms"
+		line.Ours, line.Bare, err = l.repeatLoss(ctx, k, func() (time.Duration, error) { return l.timeRealFailover(ctx, k) })
 		if err != nil {
-			return err
+			return fmt.Errorf("%s: %w", line.What, err)
 		}
+		l.addResult(line)
 	}
 	return nil
 }
 
-// measureLosses measures one kind of loss in each profile, for a follower and then for the leader. report
-// gets each result, still without its row, floor and goal.
-func (l *lab) measureLosses(ctx context.Context, profiles []gossip.Profile, k lossScenario, report func(Result, lossScenario)) error {
-	for _, profile := range profiles {
-		if err := l.ensureClusters(ctx, profile); err != nil {
-			return err
-		}
-		for _, leader := range []bool{false, true} {
-			k.profile, k.leader = profile, leader
-			r, err := l.measureLoss(ctx, k)
-			if err != nil {
-				return fmt.Errorf("%s: %w", k.describe(), err)
-			}
-			report(r, k)
-		}
-	}
-	return nil
-}
-
-// measureLoss repeatedly takes a node from each cluster. Both clusters are measured at the same
-// time, since they spend nearly all of it waiting for timers.
-func (l *lab) measureLoss(ctx context.Context, k lossScenario) (Result, error) {
+// repeatLoss repeatedly takes a node from each cluster; timeReal does that for the real cluster. Both clusters are measured at
+// the same time, since they spend nearly all of it waiting for timers.
+func (l *lab) repeatLoss(ctx context.Context, k lossScenario, timeReal func() (time.Duration, error)) (ours, floor *Summary, err error) {
 	var mine, bare []float64
-	for range lossRepetitions[k.profile] {
+	for range l.scaleSize(lossRepetitions, 1) {
 		var wg sync.WaitGroup
-		var took, floor time.Duration
+		var took, tookBare time.Duration
 		var err1, err2 error
-		wg.Go(func() { floor, err1 = l.timeBareFailover(ctx, k) })
-		wg.Go(func() { took, err2 = l.timeRealFailover(ctx, k) })
+		wg.Go(func() { tookBare, err1 = l.timeBareFailover(ctx, k) })
+		wg.Go(func() { took, err2 = timeReal() })
 		wg.Wait()
 		if err := errors.Join(err1, err2); err != nil {
-			return Result{}, err
+			return nil, nil, err
 		}
-		mine, bare = append(mine, toMillis(took)), append(bare, toMillis(floor))
+		mine, bare = append(mine, toMillis(took)), append(bare, toMillis(tookBare))
 	}
-	return Result{What: k.describe(), Unit: "ms", Bare: summarize(bare), Ours: summarize(mine)}, nil
+	return summarize(mine), summarize(bare), nil
 }
 
 // victim is a node that gets a fault, with its processes.

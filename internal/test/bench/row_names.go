@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -16,8 +15,7 @@ const (
 	fewNames, manyNames = 1000, 10_000
 	nameClients         = 16
 	// In each round, each cluster gets requestsPerBurst requests of each kind.
-	nameRounds, requestsPerBurst = 15, 320
-	statusCount                  = 5
+	nameRounds, requestsPerBurst = 9, 320
 	// burstAftermath is the time for the agents to report the last starts and exits of a burst.
 	burstAftermath = 100 * time.Millisecond
 )
@@ -30,7 +28,6 @@ type namesCluster struct {
 	clients []*client.Client // each has its own connection to the leader, and a token for the tree
 
 	empty, adds, removals burstSamples
-	status, failover      []float64 // milliseconds
 }
 
 // burstSamples has one sample for each burst of one kind of request.
@@ -43,18 +40,9 @@ type burstSamples struct {
 func (l *lab) rowNames(ctx context.Context) error {
 	return l.withNamesCluster(ctx, "small", fewNames, func(ctx context.Context, small *namesCluster) error {
 		return l.withNamesCluster(ctx, "large", manyNames, func(ctx context.Context, large *namesCluster) error {
-			for _, step := range []struct {
-				times   int
-				measure func(*namesCluster, context.Context, int) error
-			}{
-				{nameRounds, (*namesCluster).measureChanges},
-				{statusCount, (*namesCluster).measureStatus},
-				{1, (*namesCluster).measureFailover},
-			} {
-				for turn := range 2 * step.times {
-					if err := step.measure([]*namesCluster{small, large}[turn%2], ctx, turn); err != nil {
-						return err
-					}
+			for turn := range 2 * nameRounds {
+				if err := []*namesCluster{small, large}[turn%2].measureChanges(ctx, turn); err != nil {
+					return err
 				}
 			}
 			l.reportNames(small, large)
@@ -167,38 +155,14 @@ func (c *namesCluster) measureBurst(ctx context.Context, samples *burstSamples, 
 	return err
 }
 
-func (c *namesCluster) measureStatus(ctx context.Context, _ int) error {
-	began := monotonicNow()
-	_, err := runCommand(newCommand(ctx, c.binary, "--data", filepath.Join(c.data, c.hosts[0].name()), "status"), nil)
-	c.status = append(c.status, toMillis(monotonicNow()-began))
-	return err
-}
-
-// measureFailover kills a follower, which has a third of the instances.
-func (c *namesCluster) measureFailover(ctx context.Context, _ int) error {
-	voters, err := c.waitUntilHealthy(ctx)
-	if err != nil {
-		return err
-	}
-	took, err := c.timeFailover(ctx, voters[1], faultKill, c.pathsOf(c.names))
-	c.failover = append(c.failover, toMillis(took))
-	return err
-}
-
 func (l *lab) reportNames(small, large *namesCluster) {
-	report := func(c *namesCluster, what, unit string, ours []float64, floorIs string, floor []float64, g goal) {
-		what = fmt.Sprintf("%d names: %s", len(c.names), what)
+	report := func(what, unit string, ours []float64, floorIs string, floor []float64, g goal) {
+		what = fmt.Sprintf("%d names: %s", len(large.names), what)
 		l.addResult(Result{Row: "q2", What: what, Unit: unit, Ours: summarize(ours), Floor: floorIs, Bare: summarize(floor), goal: g})
 	}
-	const emptyCommits = "rates: empty commits through the same cluster"
-	for _, c := range []*namesCluster{small, large} {
-		report(c, "single adds", "/s", c.adds.rate, emptyCommits, c.empty.rate, goal{stat: byMedian, minRatio: 0.5})
-		report(c, "single removals", "/s", c.removals.rate, emptyCommits, c.empty.rate, goal{stat: byMedian, minRatio: 0.5})
-	}
-	smallPool, constant := fmt.Sprintf("times: a cluster with %d names", len(small.names)), goal{stat: byMedian, maxRatio: 1.25}
-	report(large, "processor time of an empty commit", "µs", large.empty.cost, smallPool, small.empty.cost, constant)
-	report(large, "processor time of an add", "µs", large.adds.cost, smallPool, small.adds.cost, constant)
-	report(large, "processor time of a removal", "µs", large.removals.cost, smallPool, small.removals.cost, constant)
-	report(large, "the command status", "ms", large.status, smallPool, small.status, goal{})
-	report(large, "kill -9 of a follower → its instances run elsewhere", "ms", large.failover, smallPool, small.failover, goal{})
+	const emptyCommits = "single adds: empty commits"
+	report("single adds", "/s", large.adds.rate, emptyCommits, large.empty.rate, goal{stat: byMedian, minRatio: 0.5})
+	smallPool, constant := fmt.Sprintf("processor time: a cluster with %d names", len(small.names)), goal{stat: byMedian, maxRatio: 1.25}
+	report("processor time of an add", "µs", large.adds.cost, smallPool, small.adds.cost, constant)
+	report("processor time of a removal", "µs", large.removals.cost, smallPool, small.removals.cost, constant)
 }

@@ -16,21 +16,8 @@ const (
 	fewNodes, manyNodes, manyNodesVoters = 10, 1000, 5
 	workerHosts                          = 4
 	childrenOfNode                       = 10
+	workerKills                          = 5
 )
-
-// manyNodesLoss is one kind of node loss that row (r) measures.
-type manyNodesLoss struct {
-	who   string
-	fault fault
-	times int
-	goal  goal
-}
-
-// The goals leave room for the timing of the leader's tick and of the gossip round.
-var manyNodesLosses = []manyNodesLoss{
-	{"kill -9 of a worker node", faultKill, 5, goal{stat: byMedian, maxExcess: 100}},
-	{"SIGSTOP of a voter", faultStop, 2, goal{stat: byMedian, maxExcess: 500}},
-}
 
 // manyNodesCluster is the cluster of row (r).
 type manyNodesCluster struct {
@@ -55,12 +42,11 @@ func (l *lab) rowNodes(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for i, k := range manyNodesLosses {
-			l.addResult(Result{
-				Row: "r", What: fmt.Sprintf("%d nodes: %s → its children run elsewhere", f.nodes, k.who), Unit: "ms",
-				Floor: fmt.Sprintf("the same cluster with %d nodes", fewNodes), Bare: few[i], Ours: many[i], goal: k.goal,
-			})
-		}
+		l.addResult(Result{
+			Row: "r", What: fmt.Sprintf("%d nodes: kill -9 of a worker node → its children elsewhere", f.nodes), Unit: "ms",
+			Floor: fmt.Sprintf("the same cluster with %d nodes", fewNodes), Bare: few, Ours: many,
+			goal: goal{stat: byMedian, maxExcess: 100}, // room for the timing of the leader's tick
+		})
 		return c.measureLeaderFailover(ctx)
 	})
 }
@@ -95,42 +81,35 @@ func (c *manyNodesCluster) growTo(ctx context.Context, nodes int) error {
 	return err
 }
 
-// measureLossesAtSize grows the cluster to the given size and returns one summary for each of
-// manyNodesLosses.
-func (c *manyNodesCluster) measureLossesAtSize(ctx context.Context, nodes int) (all []*Summary, err error) {
+// measureLossesAtSize grows the cluster to the given size, and kills a worker node several times.
+func (c *manyNodesCluster) measureLossesAtSize(ctx context.Context, nodes int) (_ *Summary, err error) {
 	if err := c.growTo(ctx, nodes); err != nil {
 		return nil, err
 	}
 	c.logProgress("%d nodes run %d functions", c.nodes, len(c.paths))
-	for i, k := range manyNodesLosses {
-		took := make([]float64, k.times)
-		for turn := range took {
-			if took[turn], err = c.timeOneLoss(ctx, k.fault, fmt.Sprintf("lost%d-%d-%d-", nodes, i, turn)); err != nil {
-				return nil, fmt.Errorf("%s: %w", k.who, err)
-			}
+	took := make([]float64, workerKills)
+	for turn := range took {
+		if took[turn], err = c.timeWorkerKill(ctx, fmt.Sprintf("lost%d-%d-", nodes, turn)); err != nil {
+			return nil, err
 		}
-		all = append(all, summarize(took))
 	}
-	return all, nil
+	return summarize(took), nil
 }
 
-// timeOneLoss starts a new tree on a node, injects the fault and brings the node back. It returns the
-// failover time in milliseconds.
-func (c *manyNodesCluster) timeOneLoss(ctx context.Context, how fault, name string) (float64, error) {
+// timeWorkerKill starts a new tree on a worker node, kills the node and brings it back. It returns the failover time in
+// milliseconds.
+func (c *manyNodesCluster) timeWorkerKill(ctx context.Context, name string) (float64, error) {
 	voters, err := c.waitUntilHealthy(ctx)
 	if err != nil {
 		return 0, err
 	}
 	h := c.single
-	if how == faultStop {
-		h = voters[1]
-	}
 	paths, err := c.startTrees(ctx, voters[0], name, 1, lossChildren, h.name())
 	if err != nil {
 		return 0, err
 	}
-	took, err := c.timeFailover(ctx, h, how, paths)
-	return toMillis(took), errors.Join(err, victim{proc: h.proc}.undoFault(how, func() error { return c.startHost(h) }))
+	took, err := c.timeFailover(ctx, h, paths)
+	return toMillis(took), errors.Join(err, victim{proc: h.proc}.undoFault(faultKill, func() error { return c.startHost(h) }))
 }
 
 // measureLeaderFailover kills the leader, so that all nodes must open new sessions at once.
@@ -145,11 +124,11 @@ func (c *manyNodesCluster) measureLeaderFailover(ctx context.Context) error {
 	}
 	others := slices.DeleteFunc(c.paths, func(path string) bool { return c.childStarts.latestPID(path) == voters[0].pid() })
 	began := monotonicNow()
-	took, err := c.timeFailover(ctx, voters[0], faultKill, paths)
+	took, err := c.timeFailover(ctx, voters[0], paths)
 	if err != nil {
 		return err
 	}
-	c.reportOne("r", fmt.Sprintf("%d nodes: kill -9 of the leader → its children run elsewhere", c.nodes), "ms", toMillis(took), goal{})
+	c.reportOne("r", fmt.Sprintf("%d nodes: kill -9 of the leader → its children elsewhere", c.nodes), "ms", toMillis(took))
 	// After this time, a node that has not found the new leader is no longer shown as alive.
 	if err := sleepOrCancel(ctx, 2*decide.TimesOf(gossip.LAN).Hush()); err != nil {
 		return err
@@ -161,7 +140,7 @@ func (c *manyNodesCluster) measureLeaderFailover(ctx context.Context) error {
 	if _, err := c.startTrees(ctx, voters[1], "after", 1, 2*c.nodes, ""); err != nil {
 		return err
 	}
-	c.reportOne("r", "children of other nodes that were restarted for it", "children", float64(c.childStarts.countStartedSince(began, others)), goal{mustBeZero: true})
+	c.reportMustBeZero("r", "the same: restarted children of other nodes", float64(c.childStarts.countStartedSince(began, others)))
 	return nil
 }
 

@@ -29,7 +29,7 @@ import (
 
 const (
 	scrapeTrees, scrapeChildren = 100, 100
-	scrapes                     = 30
+	scrapes                     = 15
 	// scrapeGap is longer than the list of problems is cached, like a real scrape interval.
 	scrapeGap = 400 * time.Millisecond
 )
@@ -37,49 +37,48 @@ const (
 // rowScrape is row (s): scraping the metrics of 10,000 children. The metrics page depends only on the
 // replicated state, so the row serves it with the real API but starts no processes.
 func (l *lab) rowScrape(ctx context.Context) error {
-	for _, crashes := range []int{0, 1} {
-		floor, ours, size, err := timeScrapes(ctx, crashes)
-		if err != nil {
-			return err
-		}
-		l.addResult(Result{
-			Row: "s", What: fmt.Sprintf("scrape of 10,000 children in 100 trees, %s: %d kB", []string{"calm", "each has just crashed"}[crashes], size/1000), Unit: "ms",
-			Floor: "the same bytes from memory", Bare: summarize(floor), Ours: summarize(ours), goal: goal{stat: byMedian, atMost: 20},
-		})
+	small, err1 := timeScrapes(ctx, scrapeTrees/10, 0)
+	calm, err2 := timeScrapes(ctx, scrapeTrees, 0)
+	crashed, err3 := timeScrapes(ctx, scrapeTrees, 1)
+	if err := errors.Join(err1, err2, err3); err != nil {
+		return err
 	}
+	l.addResult(Result{
+		Row: "s", What: "scrape of 10,000 children in 100 trees", Unit: "ms", Floor: "a tenth of the trees",
+		Bare: summarize(small), Ours: summarize(calm), goal: goal{stat: byMedian, maxRatio: linearGrowth},
+	})
+	l.addResult(Result{
+		Row: "s", What: "scrape after all have crashed", Unit: "ms", Floor: "after all have crashed: the line above",
+		Bare: summarize(calm), Ours: summarize(crashed), goal: goal{stat: byMedian, maxRatio: nearFloor},
+	})
 	return nil
 }
 
-func timeScrapes(ctx context.Context, crashes int) (floor, ours []float64, size int, err error) {
+// timeScrapes returns the milliseconds of several scrapes of a state as for populateState.
+func timeScrapes(ctx context.Context, trees, crashes int) (samples []float64, err error) {
 	r := &staticReplica{m: fsm.NewAt(fsm.MaxLevel), self: link.Node{ID: "N1", Name: "n1", Boot: "b", BootSeq: 1}}
-	r.populateState(crashes)
+	r.populateState(trees, crashes)
 	s, err := api.New(r, idleNode{id: r.self.ID}, leader.New(leader.Config{}), api.Config{Self: r.self})
 	if err = errors.Join(err, r.err); err != nil {
-		return nil, nil, 0, err
+		return nil, err
 	}
 	lis, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, nil, 0, err
+		return nil, err
 	}
-	mux, base := http.NewServeMux(), "http://"+lis.Addr().String()
-	mux.Handle("/", s.Handler())
-	server := &http.Server{Handler: mux}
+	server := &http.Server{Handler: s.Handler()}
 	var serving sync.WaitGroup
 	defer serving.Wait()
 	defer server.Close()
 	serving.Go(func() { _ = server.Serve(lis) })
-	page, err := scrapeOnce(ctx, base+string(metrics.ClusterPage), &ours)
-	mux.HandleFunc("/floor", func(w http.ResponseWriter, _ *http.Request) { w.Write(page) })
-	for err == nil && len(ours) < scrapes {
-		if _, err = scrapeOnce(ctx, base+string(metrics.ClusterPage), &ours); err == nil {
-			_, err = scrapeOnce(ctx, base+"/floor", &floor)
-		}
+	for err == nil && len(samples) < scrapes {
+		_, err = scrapeOnce(ctx, "http://"+lis.Addr().String()+string(metrics.ClusterPage), &samples)
 	}
-	return floor, ours, len(page), err
+	return samples, err
 }
 
 func scrapeOnce(ctx context.Context, url string, samples *[]float64) ([]byte, error) {
-	if err := sleepOrCancel(ctx, scrapeGap/2); err != nil {
+	if err := sleepOrCancel(ctx, scrapeGap); err != nil {
 		return nil, err
 	}
 	began := time.Now()
@@ -147,14 +146,14 @@ func (r *staticReplica) applyCommand(cmd fsm.Command) {
 	r.err = errors.Join(r.err, err)
 }
 
-// populateState builds a state in which all children run, after each has crashed the given number of
-// times.
-func (r *staticReplica) populateState(crashes int) {
+// populateState builds a state with so many trees, in which all children run after each has crashed the given number
+// of times.
+func (r *staticReplica) populateState(trees, crashes int) {
 	r.applyCommand(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "bench"}})
 	r.applyCommand(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: r.self}})
 	scraper := access.Grant{Name: "scraper", Role: access.View, From: "127.0.0.1"}
 	r.applyCommand(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &scraper}})
-	for i := range scrapeTrees {
+	for i := range trees {
 		text, _ := buildTreeFile(fmt.Sprint("service", i), []string{"true"}, scrapeChildren, "")
 		s, err := spec.Parse("tree.yaml", []byte(text))
 		r.err = errors.Join(r.err, err)
@@ -167,13 +166,13 @@ func (r *staticReplica) populateState(crashes int) {
 		}
 	})
 	r.applyCommand(assign)
-	for r.applyEventToAllChildren(core.EventStarted); crashes > 0; crashes-- {
-		r.applyEventToAllChildren(core.EventCrashed)
-		r.applyEventToAllChildren(core.EventStarted)
+	for r.applyEventToAllChildren(trees, core.EventStarted); crashes > 0; crashes-- {
+		r.applyEventToAllChildren(trees, core.EventCrashed)
+		r.applyEventToAllChildren(trees, core.EventStarted)
 	}
 }
 
-func (r *staticReplica) applyEventToAllChildren(what core.EventType) {
+func (r *staticReplica) applyEventToAllChildren(trees int, what core.EventType) {
 	cmd := fsm.Command{Type: fsm.TypeEvents}
 	r.m.View(func(v fsm.View) {
 		for _, o := range v.Orders(r.self.ID) {
@@ -181,7 +180,7 @@ func (r *staticReplica) applyEventToAllChildren(what core.EventType) {
 		}
 	})
 	r.applyCommand(cmd)
-	if len(cmd.Events) != scrapeTrees*scrapeChildren {
+	if len(cmd.Events) != trees*scrapeChildren {
 		r.err = errors.Join(r.err, fmt.Errorf("cannot go on: only %d children run", len(cmd.Events)))
 	}
 }

@@ -17,6 +17,7 @@ import (
 )
 
 const (
+	// silenceRepetitions is how often each fault hits a follower, and how often it hits the leader.
 	silenceRepetitions = 3
 	pauseLength        = 15 * time.Second
 	// pauseTolerance is how much longer a pause may last by accident. After a still longer pause, the node may rightly be lost.
@@ -49,14 +50,10 @@ children:
 type silence struct{ isPause, hitsLeader bool }
 
 func (s silence) describe() string {
-	what, who := "power cut", "a follower"
 	if s.isPause {
-		what = fmt.Sprintf("pause of %.0f s", pauseLength.Seconds())
+		return fmt.Sprintf("pause of %.0f s", pauseLength.Seconds())
 	}
-	if s.hitsLeader {
-		who = "the leader"
-	}
-	return fmt.Sprintf("%s of %s, profile %s", what, who, gossip.DefaultProfile)
+	return "power cut"
 }
 
 // pageRequest records one request of a visitor.
@@ -106,9 +103,10 @@ func (o silenceOutcome) countFailures() (failures int) {
 
 // rowSilence is row (c2): what a machine that loses power or pauses costs visitors, with the default profile.
 func (l *lab) rowSilence(ctx context.Context) error {
-	for _, s := range []silence{{}, {hitsLeader: true}, {isPause: true}, {isPause: true, hitsLeader: true}} {
-		outcomes, starts := make([]silenceOutcome, l.scaleSize(silenceRepetitions, 1)), []float64(nil)
+	for _, s := range []silence{{}, {isPause: true}} {
+		outcomes, starts := make([]silenceOutcome, 2*l.scaleSize(silenceRepetitions, 1)), []float64(nil)
 		for i := range outcomes {
+			s.hitsLeader = i%2 == 1
 			err := l.withEmptyCluster(gossip.DefaultProfile, func(c *realCluster) error {
 				start, err := c.timeWebServerStart(ctx)
 				if err != nil {
@@ -137,7 +135,7 @@ func (l *lab) reportSilence(s silence, outcomes []silenceOutcome, starts []float
 	}
 	limit := goal{stat: byMax, atMost: silenceGoal}
 	if s.isPause {
-		l.addResult(Result{Row: "c2", What: s.describe() + ": the longest wait of a visitor", Unit: "ms", Ours: summarize(both), goal: limit})
+		l.addResult(Result{Row: "c2", What: s.describe() + ": the slowest GET", Unit: "ms", Ours: summarize(both), goal: limit})
 		l.reportMustBeZero("c2", "the same: processes stopped", stopped...)
 	} else {
 		l.addResult(Result{

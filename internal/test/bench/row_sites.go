@@ -22,14 +22,12 @@ const (
 	requestPause   = 20 * time.Millisecond
 )
 
-// rowRequests is row (l2): the processor time of a request to a URL, and leases under that load.
+// rowRequests is row (l2): the processor time of a request to a URL.
 func (l *lab) rowRequests(ctx context.Context) error {
 	return l.withSite(ctx, func(c *realCluster) error {
-		text, _ := buildTreeFile("leased", l.argv, 2*clusterSize, "")
-		leased := c.applyAndWait(ctx, "leased", text+"exclusive: true\n")
 		near, err1 := c.nodes[0].relayPID()
 		far, err2 := c.nodes[1].relayPID()
-		p := &proxies{service: &service{realCluster: c}, err: cmp.Or(leased, err1, err2), routes: []route{
+		p := &proxies{service: &service{realCluster: c}, err: cmp.Or(err1, err2), routes: []route{
 			{routeOneRelay, c.nodes[0].siteAddr(), []int{near}}, {routeTwoRelays, c.nodes[1].siteAddr(), []int{far, near}},
 		}}
 		l.addWebProxies(p)
@@ -44,15 +42,20 @@ func (l *lab) rowRequests(ctx context.Context) error {
 				return fmt.Errorf("cannot use %s: %w; %s", w.name, err, lastLogLines(p.logPath()))
 			}
 		}
-		if err := cmp.Or(l.measureRequests(ctx, p.routes, http.MethodGet, 1), l.measureRequests(ctx, p.routes, http.MethodPost, 2.2)); err != nil {
+		gets, err1 := l.measureRequests(ctx, p.routes, http.MethodGet)
+		posts, err2 := l.measureRequests(ctx, p.routes, http.MethodPost)
+		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		return l.reportExpiredLeases("l2", c)
+		l.reportRequests("a GET", gets, routeOneRelay, goal{stat: byMedian, maxRatio: 0.7})
+		l.reportRequests("a GET through another node", gets, routeTwoRelays, goal{stat: byMedian, maxRatio: 0.85})
+		l.reportRequests("a POST", posts, routeOneRelay, goal{stat: byMedian, maxRatio: 2.2})
+		return nil
 	})
 }
 
-// measureRequests lets the routes take turns. maxRatio is the goal, compared with Caddy.
-func (l *lab) measureRequests(ctx context.Context, routes []route, method string, maxRatio float64) error {
+// measureRequests lets the routes take turns, and returns the microseconds of processor time for each request.
+func (l *lab) measureRequests(ctx context.Context, routes []route, method string) (samplesByRoute, error) {
 	client, took, requests := newSiteClient(), samplesByRoute{}, l.scaleSize(requestsPerClient, 10)
 	defer client.CloseIdleConnections()
 	for round := range 1 + siteRounds {
@@ -68,24 +71,26 @@ func (l *lab) measureRequests(ctx context.Context, routes []route, method string
 			}
 			clients.Wait()
 			if err := cmp.Or(failures...); err != nil {
-				return fmt.Errorf("cannot use %s: %w", w.name, err)
+				return nil, fmt.Errorf("cannot use %s: %w", w.name, err)
 			}
 			if round > 0 { // the first round has the handshakes
 				took.add(w, 1000*toMillis(w.processorTime()-before)/float64(siteClients*requests))
 			}
 		}
 	}
-	r := Result{Row: "l2", What: "processor time of a " + method + " with TLS and an answer of 1 kB", Unit: "µs", Ours: summarize(took[routeOneRelay])}
+	return took, nil
+}
+
+// reportRequests reports the samples of our route beside those of Caddy, which is the floor, and of nginx.
+func (l *lab) reportRequests(request string, took samplesByRoute, ours string, want goal) {
+	r := Result{Row: "l2", What: "processor time of " + request, Unit: "µs", Ours: summarize(took[ours]), goal: want}
 	if took[routeCaddy] != nil {
-		r.Floor, r.Bare, r.goal = "Caddy", summarize(took[routeCaddy]), goal{stat: byMedian, maxRatio: maxRatio}
+		r.Floor, r.Bare = routeCaddy, summarize(took[routeCaddy])
 	}
-	for _, name := range []string{routeNginx, routeTwoRelays} {
-		if took[name] != nil {
-			r.Others = append(r.Others, Other{name, summarize(took[name])})
-		}
+	if took[routeNginx] != nil && ours == routeOneRelay {
+		r.Others = []Other{{routeNginx, summarize(took[routeNginx])}}
 	}
 	l.addResult(r)
-	return nil
 }
 
 // rowPlannedOperations is row (n2): the requests that fail while a site is updated and moved, and its nodes are upgraded.

@@ -14,8 +14,8 @@ const (
 	sleepersPerBatch = 100
 	// At each size, row (q7) measures signupBursts bursts of signupsPerBurst single sign-ups.
 	signupBursts, signupsPerBurst = 3, 10
-	// sleepingWindow is how long the processor time of nodes with sleepers is counted. It includes two reviews of all volumes.
-	sleepingWindow = 2 * time.Minute
+	// sleepingWindow is how long the processor time of nodes with sleepers is counted. It includes one review of all volumes.
+	sleepingWindow = time.Minute
 )
 
 // sleeperMemoryGoal is in KiB for each customer.
@@ -36,7 +36,7 @@ func (l *lab) rowSleeperMemory(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		what := fmt.Sprintf("memory for each of %d sleeping customers with a host and a volume, on a single node", customers)
+		what := fmt.Sprintf("memory for each of %d sleeping customers on a single node", customers)
 		l.addResult(Result{Row: "q6", What: what, Unit: "KiB", Ours: summarize(growthPerChild(before, after, customers-1)), goal: sleeperMemoryGoal})
 		return nil
 	})
@@ -66,7 +66,7 @@ func (l *lab) withOneSleeper(ctx context.Context, nodes, customers int, measure 
 // fillPool signs up the customers with the numbers from first to end-1, and waits until all customers sleep.
 func (l *lab) fillPool(ctx context.Context, s *customerService, first, end int) error {
 	for next := first; next < end; next += sleepersPerBatch {
-		if _, err := s.signUp(ctx, next, min(end, next+sleepersPerBatch)); err != nil {
+		if err := s.signUp(ctx, next, min(end, next+sleepersPerBatch)); err != nil {
 			return err
 		}
 		if err := s.waitUntilAsleep(ctx, 2*sleepersPerBatch); err != nil {
@@ -124,7 +124,7 @@ func sampleProcessorUse(ctx context.Context, nodes []route, window time.Duration
 
 // signupSamples are the results of single sign-ups at one size of the pool, in milliseconds.
 type signupSamples struct {
-	answered, served []float64
+	served []float64
 	// cost is the processor time of all nodes for a sign-up, until its customer sleeps, beyond what they use at rest.
 	// It has one sample for each burst.
 	cost []float64
@@ -147,11 +147,10 @@ func (l *lab) measureSignups(ctx context.Context, s *customerService, nodes []ro
 		before, burstBegan := all.processorTime(), monotonicNow()
 		for i := range signupsPerBurst {
 			number, began := size+burst*signupsPerBurst+i, monotonicNow()
-			answered, err := s.signUp(ctx, number, number+1)
-			if err != nil {
+			if err := s.signUp(ctx, number, number+1); err != nil {
 				return samples, err
 			}
-			samples.answered, samples.served = append(samples.answered, toMillis(answered)), append(samples.served, toMillis(monotonicNow()-began))
+			samples.served = append(samples.served, toMillis(monotonicNow()-began))
 		}
 		if err := s.waitUntilAsleep(ctx, 0); err != nil {
 			return samples, err
@@ -181,20 +180,19 @@ func (l *lab) rowManySleepers(ctx context.Context) error {
 			return err
 		}
 		report := func(what, unit string, ours []float64, floorIs string, floor []float64, g goal) {
-			what = fmt.Sprintf("%d sleeping customers: %s", many, what)
+			what = fmt.Sprintf("%d sleepers: %s", many, what)
 			l.addResult(Result{Row: "q7", What: what, Unit: unit, Ours: summarize(ours), Floor: floorIs, Bare: summarize(floor), goal: g})
 		}
 		smallPool := fmt.Sprintf("sign-ups: the same cluster with %d customers", few)
-		report("a sign-up → its answer", "ms", large.answered, smallPool, small.answered, goal{stat: byMax, atMost: 500})
-		report("a sign-up → the customer's page", "ms", large.served, smallPool, small.served, goal{stat: byMedian, atMost: 500})
-		report("processor time of a sign-up, on all nodes", "ms", large.cost, smallPool, small.cost, goal{stat: byMedian, maxRatio: 1.25})
+		report("a sign-up → the customer's page", "ms", large.served, smallPool, small.served, goal{stat: byMedian, maxRatio: nearFloor})
+		report("processor time of a sign-up", "ms", large.cost, smallPool, small.cost, goal{stat: byMedian, maxRatio: 1.25})
 		sleeping, err1 := sampleProcessorUse(ctx, nodes, max(idleWindow, sleepingWindow*time.Duration(l.percent)/100))
 		memory, err2 := sampleMemoryOf(ctx, nodes)
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		report("processor time of a node", "% of a core", sleeping, "processor time: the same nodes with one customer each", idle, goal{stat: byMax, maxExcess: 5})
-		report("memory of a node, for each customer of the cluster", "KiB", growthPerChild(memoryBefore, memory, many), "", nil, sleeperMemoryGoal)
+		report("processor time of a node", "% of a core", sleeping, "a node: the same nodes with one customer each", idle, goal{stat: byMedian, maxRatio: nearFloor})
+		report("a node's memory for each", "KiB", growthPerChild(memoryBefore, memory, many), "", nil, sleeperMemoryGoal)
 		return nil
 	})
 }

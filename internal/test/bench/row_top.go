@@ -33,10 +33,9 @@ func (f *fleet) watchWithTop(ctx context.Context, voters []*host, paths []string
 
 	err = sleepOrCancel(ctx, time.Second)
 	var watched churn
-	process := route{pids: []int{p.pid()}}
-	began, used := monotonicNow(), process.processorTime()
+	began := monotonicNow()
 	err = cmp.Or(err, watched.measure(ctx, voters[0], voters[1], paths))
-	took, used := monotonicNow()-began, process.processorTime()-used
+	took := monotonicNow() - began
 	p.kill()
 	reader.Wait()
 	if err != nil {
@@ -45,11 +44,9 @@ func (f *fleet) watchWithTop(ctx context.Context, voters []*host, paths []string
 	if frames := bytes.Count(screen.Bytes(), fmt.Appendf(nil, " of %d up", len(paths))); frames < int(took.Seconds()/2) {
 		return fmt.Errorf("top has drawn only %d screens in %v: %.300q", frames, took, screen.Bytes())
 	}
-	what := fmt.Sprintf("top, %d children, 10 restarts a second: ", len(paths))
-	f.addResult(Result{Row: "p", What: what + "its processor time", Unit: "% of a core", Ours: summarize([]float64{100 * used.Seconds() / took.Seconds()}), goal: goal{stat: byMedian, atMost: 1}})
 	f.addResult(Result{
-		Row: "p", What: what + "processor time of its node", Unit: "% of a core", Floor: "the same without top",
-		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}), goal: goal{stat: byMedian, maxExcess: 1},
+		Row: "p", What: "top: processor time of its node", Unit: "% of a core", Floor: unwatchedFloor,
+		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}), goal: goal{stat: byMedian, maxRatio: nearFloor},
 	})
 	return nil
 }

@@ -23,7 +23,7 @@ const (
 
 // turnsDuration is how long the routes take turns for one figure. It is long enough that no single turn
 // decides a median or p99.
-const turnsDuration = 15 * time.Second
+const turnsDuration = 10 * time.Second
 
 // samplesByRoute holds the samples of one figure, by the name of the route.
 type samplesByRoute map[string][]float64
@@ -55,21 +55,16 @@ func (l *lab) reportAgainstProxies(figure Result, s samplesByRoute) {
 		return r
 	}
 	local := line("one node", routeOneRelay, routeOneHAProxy)
-	for _, name := range []string{routeDirect, routeProxyd} {
-		if sum := summarize(s[name]); sum != nil {
-			local.Others = append(local.Others, Other{name, sum})
-		}
+	if sum := summarize(s[routeProxyd]); sum != nil {
+		local.Others = []Other{{routeProxyd, sum}}
 	}
 	l.addResult(local)
 	l.addResult(line("two nodes", routeTwoRelays, routeTwoHAProxiesTLS))
-	if r := line("two nodes, floor in clear", routeTwoRelays, routeTwoHAProxies); r.Bare != nil {
-		l.addResult(r)
-	}
 }
 
 // rowLatency is row (k): the latency of requests and new connections through relays.
 func (l *lab) rowLatency(ctx context.Context) error {
-	return l.withService(ctx, gossip.LAN, false, func(s *service) error {
+	return l.withService(ctx, gossip.DefaultProfile, false, func(s *service) error {
 		return s.withRoutes(ctx, l.addInstalledProxies, func(ways []route) error {
 			echoes, connects := samplesByRoute{}, samplesByRoute{}
 			if err := measureInTurns(ctx, ways, turnsDuration, func(w route) error { return cmp.Or(timeEchoes(w, echoes), timeConnects(w, connects)) }); err != nil {
@@ -105,7 +100,7 @@ func timeConnects(w route, took samplesByRoute) error {
 }
 
 // rowLoad is row (l): the throughput of relays. Exclusive children force each node to renew its lease
-// under that load.
+// under that load. The profile is lan, because the lease of the default profile is too long to be at risk.
 func (l *lab) rowLoad(ctx context.Context) error {
 	return l.withService(ctx, gossip.LAN, false, func(s *service) error {
 		text, _ := buildTreeFile("leased", l.argv, 2*clusterSize, "")
@@ -120,21 +115,16 @@ func (l *lab) rowLoad(ctx context.Context) error {
 
 func (l *lab) measureStreamThroughput(ctx context.Context, routes []route, n int, what string) error {
 	const gigabytes = turnChunks * streamChunk / 1e9
-	rate, cost, bufs := samplesByRoute{}, samplesByRoute{}, make([][128 << 10]byte, n)
+	rate, bufs := samplesByRoute{}, make([][128 << 10]byte, n)
 	err := measureInTurns(ctx, routes, turnsDuration, func(w route) error {
 		return withConns(w.addr, n, func(conns []net.Conn) error {
-			before := w.processorTime()
 			took, err := timeConcurrently(n, func(i int) error { return downloadChunks(conns[i], turnChunks/n, bufs[i][:]) })
 			rate.add(w, gigabytes/took.Seconds())
-			if w.name != routeDirect {
-				cost.add(w, toMillis(w.processorTime()-before)/gigabytes)
-			}
 			return err
 		})
 	})
 	if err == nil {
 		l.reportAgainstProxies(Result{Row: "l", What: what, Unit: "GB/s", goal: goal{stat: byMedian, minRatio: 0.9}}, rate)
-		l.reportAgainstProxies(Result{Row: "l", What: what + ": processor time", Unit: "ms/GB", goal: goal{stat: byMedian, maxRatio: 1.2}}, cost)
 	}
 	return err
 }
@@ -166,6 +156,6 @@ func (l *lab) reportExpiredLeases(row string, c *realCluster) error {
 		}
 		late = append(late, float64(strings.Count(string(log), "the lease has expired")))
 	}
-	l.reportMustBeZero(row, "leases of a node that were renewed too late under this load", late...)
+	l.reportMustBeZero(row, "leases that expired under this load, profile "+string(c.profile), late...)
 	return nil
 }

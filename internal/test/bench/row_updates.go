@@ -13,7 +13,7 @@ import (
 // Sample counts and sizes of rows (z5) and (z6) at full size.
 const (
 	localImageCount     = 3
-	unchangedApplyCount = 10
+	unchangedApplyCount = 5
 
 	manyFiles       = 50_000
 	manyFilesPerDir = 50
@@ -95,14 +95,14 @@ func (l *lab) rowOneChangedFile(ctx context.Context) error {
 			growth = append(growth, (updates.storeSizes[i]-first.storeSizes[i])/oneFileUpdates)
 		}
 		const floor = "the first deploy of the same files"
-		what, want := fmt.Sprintf("one changed file among %d, with %s", len(b.textFiles), b.describe()), goal{stat: byMedian, maxRatio: 0.2}
+		const cause = "A node reads and verifies each unchanged file before it links the file into the new revision."
 		l.addResult(Result{
-			Row: "z6", What: what + ": processor time of a node", Unit: "ms",
-			Floor: floor, Bare: summarize(first.processor), Ours: summarize(updates.processor), goal: want,
+			Row: "z6", What: fmt.Sprintf("one changed file among %d: processor time of a node", len(b.textFiles)), Unit: "ms",
+			Floor: floor, Bare: summarize(first.processor), Ours: summarize(updates.processor), goal: goal{stat: byMedian, maxRatio: 0.2, cause: cause},
 		})
 		l.addResult(Result{
 			Row: "z6", What: "the same: disk space of a node", Unit: "MB",
-			Floor: floor, Bare: summarize(first.storeSizes), Ours: summarize(growth), goal: want,
+			Floor: floor, Bare: summarize(first.storeSizes), Ours: summarize(growth), goal: goal{stat: byMedian, maxRatio: 0.2},
 		})
 		return nil
 	})

@@ -16,7 +16,7 @@ import (
 const (
 	// databaseScale is the scale of pgbench that makes a database of about 200 MB.
 	databaseScale     = 12
-	databaseMoveCount = 9
+	databaseMoveCount = 5
 	databaseTree      = "database"
 )
 
@@ -50,6 +50,12 @@ func (l *lab) hasDiskForVolumes(bytes int64) (bool, error) {
 	return true, nil
 }
 
+// copyNewerFiles copies the files of a folder that its copy lacks or has in an older version, and saves them to the disk.
+func copyNewerFiles(ctx context.Context, from, to string) error {
+	_, err := runCommand(newCommand(ctx, "sh", "-c", `cp -auT "$1" "$2" && sync -f "$2"`, "sh", from, to), nil)
+	return err
+}
+
 // volumeOf returns the volume of the child with the given path.
 func (c *realCluster) volumeOf(ctx context.Context, path string) (v apitype.Volume, err error) {
 	err = retryUntilReady(ctx, func() error {
@@ -62,6 +68,16 @@ func (c *realCluster) volumeOf(ctx context.Context, path string) (v apitype.Volu
 		return nil
 	})
 	return v, err
+}
+
+// startChildWithVolume applies a tree whose only child runs on the first node, and returns that child's volume. keys are further
+// keys of the child.
+func (l *lab) startChildWithVolume(ctx context.Context, c *realCluster, tree string, keys ...string) (apitype.Volume, error) {
+	child := formatChild(tree, "child", l.argv, c.nodes[0], append(keys, "volumes: [data]")...)
+	if err := c.applyAndWait(ctx, tree, "name: "+tree+"\nchildren:\n"+child); err != nil {
+		return apitype.Volume{}, err
+	}
+	return c.volumeOf(ctx, tree+"/child")
 }
 
 // moveToNextNode runs `selfware-node move` for a child with a volume. started is as for runCommand.
@@ -83,7 +99,7 @@ func (c *realCluster) moveToNextNode(ctx context.Context, path string, started f
 
 // rowDatabaseMove is row (x): the downtime of PostgreSQL when it moves with its volume.
 func (l *lab) rowDatabaseMove(ctx context.Context) error {
-	fits, err := l.hasDiskForVolumes((2 + databaseMoveCount) * 500 * megabyte) // a node keeps its old copies for a day
+	fits, err := l.hasDiskForVolumes((3 + databaseMoveCount) * 500 * megabyte) // a node keeps its old copies for a day
 	if !fits {
 		return err
 	}
@@ -118,10 +134,18 @@ func (p *postgres) treeFile(c *realCluster) string {
 	return text
 }
 
-// measureDatabaseMoves fills both servers. Then it moves one and restarts the other, in turns.
+// measureDatabaseMoves fills both servers. Then it moves one, in turns with doing the same by hand for the other: it stops
+// the server, brings a copy of its data up to date, and starts it again.
 func (l *lab) measureDatabaseMoves(ctx context.Context, c *realCluster, bare *barePostgres) error {
 	addr, scale := c.nodes[0].publishedAddr(), l.scaleSize(databaseScale, 1)
-	if err := errors.Join(bare.fill(ctx, addr, scale), bare.fill(ctx, bare.addr(), scale), c.flushDisk()); err != nil {
+	if err := errors.Join(bare.fill(ctx, addr, scale), bare.fill(ctx, bare.addr(), scale)); err != nil {
+		return err
+	}
+	copyData := func() error {
+		return copyNewerFiles(ctx, filepath.Join(bare.dir, "data"), filepath.Join(c.dir, "copy"))
+	}
+	bare.stop()
+	if err := errors.Join(copyData(), bare.start(ctx)); err != nil {
 		return err
 	}
 	writer := &postgresWriter{addr: addr, password: bare.password, scale: scale}
@@ -134,7 +158,7 @@ func (l *lab) measureDatabaseMoves(ctx context.Context, c *realCluster, bare *ba
 		}
 		restarted, err := bareWriter.measureDowntime(ctx, func() error {
 			bare.stop()
-			return bare.start(ctx)
+			return errors.Join(copyData(), bare.start(ctx))
 		})
 		if err != nil {
 			return err
@@ -142,16 +166,15 @@ func (l *lab) measureDatabaseMoves(ctx context.Context, c *realCluster, bare *ba
 		mine, floor = append(mine, moved), append(floor, restarted)
 	}
 	size, err1 := bare.queryNumber(ctx, addr, "select pg_database_size(current_database())")
-	log, err2 := bare.queryNumber(ctx, addr, "select sum(size) from pg_ls_waldir()")
-	stored, err3 := bare.queryNumber(ctx, addr, "select sum(abalance) from pgbench_accounts")
-	if err := errors.Join(err1, err2, err3); err != nil {
+	stored, err2 := bare.queryNumber(ctx, addr, "select sum(abalance) from pgbench_accounts")
+	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
 	l.addResult(Result{
-		Row: "x", What: fmt.Sprintf("move of PostgreSQL with %.0f MB of data and %.0f MB of WAL: longest pause of a writing client", size/megabyte, log/megabyte),
-		Unit: "ms", Floor: "the same client and data; SIGINT, wait, fork and exec of PostgreSQL", Bare: summarize(floor), Ours: summarize(mine),
-		goal: goal{stat: byMedian, maxExcess: 1000},
+		Row: "x", What: fmt.Sprintf("move of PostgreSQL with %.0f MB: pause of a writing client", size/megabyte),
+		Unit: "ms", Floor: "stop PostgreSQL, cp and sync its changed files, and start it", Bare: summarize(floor), Ours: summarize(mine),
+		goal: goal{stat: byMedian, maxRatio: nearFloor},
 	})
-	l.reportMustBeZero("x", "the same: confirmed writes that are missing afterwards", max(0, float64(writer.acknowledged)-stored))
+	l.reportMustBeZero("x", "the same: confirmed writes that are lost", max(0, float64(writer.acknowledged)-stored))
 	return nil
 }

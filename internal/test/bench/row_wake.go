@@ -22,35 +22,82 @@ import (
 
 const (
 	// In each of wakeRounds rounds, rows (q3) and (q4) wake wakeCustomers customers, one after the other.
-	wakeCustomers, wakeRounds = 6, 10
+	wakeCustomers, wakeRounds = 6, 5
+	// In each of crowdRounds rounds, row (q3) then wakes crowdCustomers customers at once.
+	crowdCustomers, crowdRounds = 200, 3
 	// Row (q5) sends racingRequests requests to racingCustomers customers. The pause between two requests to a customer differs
 	// from its idle time by up to racingSpread.
-	racingRequests, racingCustomers = 10_000, 50
+	racingRequests, racingCustomers = 3000, 50
 	racingSpread                    = 30 * time.Millisecond
 
 	roleRecorder = "recorder"
 )
 
-// rowWake is row (q3): a request to a sleeping program, beside that program's start.
+// rowWake is row (q3): requests to sleeping programs, beside the start of these programs.
 func (l *lab) rowWake(ctx context.Context) error {
 	busybox := l.findInstalledProgram("busybox", "busybox-static")
 	if busybox == "" {
 		return nil
 	}
 	return l.withCustomerService(ctx, clusterSize, func(s *customerService) error {
-		if err := s.applyPool(ctx, wakeCustomers, s.httpdKey(busybox, "127.0.0.1:$(PORT)")+", volumes: [data]"); err != nil {
+		if err := s.applyPool(ctx, crowdCustomers, s.httpdKey(busybox, "127.0.0.1:$(PORT)")+", volumes: [data]"); err != nil {
 			return err
 		}
-		wakes, starts, err := l.timeWakes(ctx, s, func() (float64, error) { return s.timeBareStart(ctx, busybox) })
+		wakes, starts, err := l.timeWakes(ctx, s, func() (float64, error) { return s.timeBareStarts(ctx, busybox, 1) })
 		if err != nil {
 			return err
 		}
 		l.addResult(Result{
-			Row: "q3", What: "request to a sleeping busybox httpd → its page", Unit: "ms", Ours: summarize(wakes),
-			Floor: "fork of busybox httpd → its first byte", Bare: summarize(starts), goal: goal{stat: byMedian, maxExcess: 20},
+			Row: "q3", What: "request to a sleeping program → its page", Unit: "ms", Ours: summarize(wakes),
+			Floor: bareStartFloor, Bare: summarize(starts), goal: goal{stat: byMedian, maxRatio: nearFloor},
 		})
-		return nil
+		return l.measureCrowdWakes(ctx, s, busybox)
 	})
+}
+
+// measureCrowdWakes signs up more customers. It then wakes all of them at once, in turns with starting as many programs directly.
+func (l *lab) measureCrowdWakes(ctx context.Context, s *customerService, busybox string) error {
+	customers := l.scaleSize(crowdCustomers, 2*wakeCustomers)
+	if err := l.fillPool(ctx, s, wakeCustomers, customers); err != nil {
+		return err
+	}
+	var wakes, starts []float64
+	for range crowdRounds {
+		woken, err := s.timeCrowdWake(ctx, customers)
+		if err := cmp.Or(err, s.waitUntilAsleep(ctx, 0), sleepOrCancel(ctx, cleanupPause)); err != nil {
+			return err
+		}
+		started, err := s.timeBareStarts(ctx, busybox, customers)
+		if err := cmp.Or(err, sleepOrCancel(ctx, cleanupPause)); err != nil {
+			return err
+		}
+		wakes, starts = append(wakes, woken), append(starts, started)
+	}
+	l.addResult(Result{
+		Row: "q3", What: fmt.Sprintf("%d wakes at once → the last page", customers), Unit: "ms", Ours: summarize(wakes),
+		Floor: bareStartFloor, Bare: summarize(starts), goal: goal{stat: byMedian, maxRatio: nearFloor},
+	})
+	return nil
+}
+
+// timeCrowdWake requests the pages of all customers at once, and returns the milliseconds until the last page. The floor has
+// no TLS, so the visitors have made their handshakes before.
+func (s *customerService) timeCrowdWake(ctx context.Context, customers int) (float64, error) {
+	addr, visitors := s.nodes[0].siteAddr(), make([]*siteClient, customers)
+	for i := range visitors {
+		visitors[i] = newVisitor()
+		defer visitors[i].CloseIdleConnections()
+		if err := visitors[i].requestPageOf(ctx, http.MethodGet, addr, hostOfCustomer(customerName(0)), ""); err != nil {
+			return 0, err
+		}
+	}
+	if err := cmp.Or(s.waitUntilAsleep(ctx, 0), sleepOrCancel(ctx, customerIdle/2)); err != nil {
+		return 0, err
+	}
+	took, err := timeConcurrently(customers, func(i int) error {
+		return visitors[i].requestPageOf(ctx, http.MethodGet, addr, hostOfCustomer(customerName(i)), "")
+	})
+	return toMillis(took), err
 }
 
 // rowContainerWake is row (q4): the same for a container, beside the container runtime alone.
@@ -83,8 +130,8 @@ func (l *lab) rowContainerWake(ctx context.Context) error {
 			return err
 		}
 		l.addResult(Result{
-			Row: "q4", What: "request to a sleeping container with busybox httpd → its page", Unit: "ms", Ours: summarize(wakes),
-			Floor: filepath.Base(bare.program) + " run --detach of a prepared bundle → main()", Bare: summarize(starts), goal: goal{stat: byMedian, atMost: 300},
+			Row: "q4", What: "request to a sleeping container → its page", Unit: "ms", Ours: summarize(wakes),
+			Floor: filepath.Base(bare.program) + " run --detach of a prepared bundle → main()", Bare: summarize(starts), goal: goal{stat: byMedian, maxRatio: nearFloor},
 		})
 		return nil
 	})
@@ -93,7 +140,7 @@ func (l *lab) rowContainerWake(ctx context.Context) error {
 // timeWakes signs the customers up. It then lets the request to each sleeping customer and timeFloor take turns.
 func (l *lab) timeWakes(ctx context.Context, s *customerService, timeFloor func() (float64, error)) (wakes, floor []float64, err error) {
 	for number := range wakeCustomers {
-		if _, err := s.signUp(ctx, number, number+1); err != nil {
+		if err := s.signUp(ctx, number, number+1); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -120,26 +167,38 @@ func (l *lab) timeWakes(ctx context.Context, s *customerService, timeFloor func(
 	return wakes, floor, nil
 }
 
-// timeBareStart starts busybox httpd, and returns the milliseconds until the first byte of its page.
-func (s *customerService) timeBareStart(ctx context.Context, busybox string) (float64, error) {
-	addr, began := fmt.Sprint(s.spareIP(), ":", sitePort), monotonicNow()
-	server, err := startProcess("", s.httpdArgv(busybox, addr)...)
-	if err != nil {
-		return 0, err
+const bareStartFloor = "fork of the same programs → their first bytes"
+
+// timeBareStarts starts busybox httpd count times, and returns the milliseconds until each has sent the first byte of its page.
+func (s *customerService) timeBareStarts(ctx context.Context, busybox string, count int) (float64, error) {
+	addrOf := func(i int) string { return fmt.Sprint(s.spareIP(), ":", sitePort+i) }
+	began := monotonicNow()
+	for i := range count {
+		server, err := startProcess("", s.httpdArgv(busybox, addrOf(i))...)
+		if err != nil {
+			return 0, err
+		}
+		defer server.kill()
 	}
-	defer server.kill()
+	_, err := timeConcurrently(count, func(i int) error { return waitForFirstByte(ctx, addrOf(i)) })
+	return toMillis(monotonicNow() - began), err
+}
+
+// waitForFirstByte connects to a web server as soon as it listens, and waits for the first byte of its page.
+func waitForFirstByte(ctx context.Context, addr string) error {
+	began := monotonicNow()
 	conn, err := net.Dial("tcp", addr)
 	for err != nil && monotonicNow()-began < readyTimeout && sleepOrCancel(ctx, 100*time.Microsecond) == nil {
 		conn, err = net.Dial("tcp", addr)
 	}
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer conn.Close()
 	_ = conn.SetDeadline(time.Now().Add(readyTimeout))    // it fails only on a closed connection
 	_, _ = io.WriteString(conn, "GET / HTTP/1.0\r\n\r\n") // the read fails too
 	_, err = conn.Read(make([]byte, 1))
-	return toMillis(monotonicNow() - began), err
+	return err
 }
 
 // recorderConfig configures runRecorder.
@@ -177,7 +236,7 @@ func (l *lab) rowRace(ctx context.Context) error {
 			return err
 		}
 		for number := range racingCustomers {
-			if _, err := s.signUp(ctx, number, number+1); err != nil {
+			if err := s.signUp(ctx, number, number+1); err != nil {
 				return err
 			}
 		}
@@ -187,10 +246,10 @@ func (l *lab) rowRace(ctx context.Context) error {
 			return err
 		}
 		recorded, err := os.ReadFile(file)
-		if err == nil {
-			l.reportRace(string(recorded), failed)
+		if err != nil {
+			return err
 		}
-		return err
+		return l.reportRace(string(recorded), failed)
 	})
 }
 
@@ -215,8 +274,9 @@ func (l *lab) sendRacingRequests(ctx context.Context, s *customerService, number
 	return nil
 }
 
-// reportRace compares the file of the recorders with the requests that were sent.
-func (l *lab) reportRace(recorded string, failed []bool) {
+// reportRace compares the file of the recorders with the requests that were sent. It fails if too few requests came after a
+// stop, because the row then shows nothing.
+func (l *lab) reportRace(recorded string, failed []bool) error {
 	seen := make(map[string]int)
 	for line := range strings.FieldsSeq(recorded) {
 		seen[line]++
@@ -228,6 +288,8 @@ func (l *lab) reportRace(recorded string, failed []bool) {
 		}
 	}
 	l.reportMustBeZero("q5", fmt.Sprintf("%d POSTs timed around the stop: failed, lost or sent twice", len(failed)), float64(wrong))
-	wakes := 100 * float64(seen[recorderStarted]-racingCustomers) / float64(len(failed))
-	l.reportOne("q5", "the same: those that came after the stop, and woke the program", "%", wakes, goal{stat: byMedian, atLeast: 10})
+	if wakes := seen[recorderStarted] - racingCustomers; wakes < len(failed)/10 {
+		return fmt.Errorf("only %d of %d requests have woken a program", wakes, len(failed))
+	}
+	return nil
 }

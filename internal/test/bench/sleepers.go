@@ -119,17 +119,15 @@ func customerName(number int) string { return fmt.Sprintf("c%02d-%d", number%100
 func hostOfCustomer(name string) string { return name + "." + siteHost }
 
 // signUp adds the customers with the numbers from first to end-1, and waits until the last of them serves its page.
-func (s *customerService) signUp(ctx context.Context, first, end int) (answered time.Duration, err error) {
+func (s *customerService) signUp(ctx context.Context, first, end int) error {
 	var names []string
 	for number := first; number < end; number++ {
 		names = append(names, customerName(number))
 	}
-	began := monotonicNow()
 	if _, err := s.signups.AddInstances(ctx, customerPool, names...); err != nil {
-		return 0, err
+		return err
 	}
-	answered = monotonicNow() - began
-	return answered, retryUntilReady(ctx, func() error { return s.visit(ctx, end-1) })
+	return retryUntilReady(ctx, func() error { return s.visit(ctx, end-1) })
 }
 
 // visit requests the page of a customer through the first node.
