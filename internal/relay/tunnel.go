@@ -199,11 +199,21 @@ func (t *tunnel) writeOutbox() {
 	for {
 		select {
 		case <-t.posted:
+			if t.mayGetMoreFrames() {
+				runtime.Gosched() // Go runs this goroutine right after the one that has posted, so each frame would need a write
+			}
 			_ = t.flushOutbox(nil, nil) // after an error, reading fails too once it has read what has arrived
 		case <-t.ctx.Done():
 			return
 		}
 	}
+}
+
+// mayGetMoreFrames reports whether the frames of other channels could share the next write.
+func (t *tunnel) mayGetMoreFrames() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.channels) > 1 && len(t.outbox) < maxTLSRecord
 }
 
 // flushOutbox writes the outbox, and then a frame of the channel ch. It writes nothing if ch was cut

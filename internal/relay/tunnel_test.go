@@ -5,6 +5,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -191,6 +192,41 @@ func TestQuestionOfANodeThatHasLeftIsNotAnswered(t *testing.T) {
 		r.serveChannel(<-both.accepted, "n2")
 		if err := near.receiveJSON(new(answer)); err != errAborted {
 			t.Error(err)
+		}
+	})
+}
+
+// writeCounter is a connection that counts its writes, and discards the data.
+type writeCounter struct {
+	net.Conn
+	writes atomic.Int32
+}
+
+func (c *writeCounter) Write(b []byte) (int, error) {
+	c.writes.Add(1)
+	return len(b), nil
+}
+
+func TestReadyChannelsShareWrites(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // as in a relay that is not busy
+	synctest.Test(t, func(t *testing.T) {
+		const clients = 64
+		near, _ := net.Pipe()
+		conn, start := &writeCounter{Conn: near}, make(chan struct{})
+		tunnel := newTunnel(t.Context(), conn, nil, nil)
+		go tunnel.writeOutbox()
+		for range clients {
+			c := tunnel.openChannel()
+			go func() {
+				<-start
+				c.postFrame(frameData, []byte("request"))
+			}()
+		}
+		synctest.Wait()
+		close(start)
+		synctest.Wait()
+		if writes := conn.writes.Load(); writes == 0 || writes > clients/4 {
+			t.Errorf("%d clients that were ready at once needed %d writes", clients, writes)
 		}
 	})
 }
