@@ -4,51 +4,36 @@ import (
 	"cmp"
 	"io"
 	"net"
-	"syscall"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/base/netconn"
 )
 
-// rawConn reads and writes a socket with raw system calls. Ordinary calls notify Go's scheduler, which
-// would wake a second thread even though these calls never block. At most one goroutine may call
-// readPiece at a time, and one may call Write.
+// rawConn is a socket that can be read in pieces. At most one goroutine may call readPiece at a time.
 //
-// To see the gain, replace unix.RawSyscall with unix.Syscall here and in system/syscalls.go, and run rows k and l of the
-// benchmarks. Between two nodes, a round trip then takes 19 % longer (two runs each). One stream carries 16 % less, and
-// new connections per second fall by 13 % (one run each).
+// To see the gain of raw system calls, replace them with ordinary calls in package netconn and in system/syscalls.go, and run
+// rows k and l of the benchmarks. Between two nodes, a round trip then takes 19 % longer (two runs each). One stream carries
+// 16 % less, and new connections per second fall by 13 % (one run each).
 type rawConn struct {
-	net.Conn
-	sys syscall.RawConn
-	in  struct {
-		transfer
+	*netconn.RawConn
+	// in is the read in progress. step is created once, so that no call allocates.
+	in struct {
+		step  func(fd uintptr) (done bool)
 		most  int
 		piece *piece
+		err   error
 	}
-	out struct {
-		transfer
-		rest []byte
-	}
-}
-
-// transfer is a read or write in progress. step is created once, so that no call allocates.
-type transfer struct {
-	step func(fd uintptr) (done bool)
-	err  error
 }
 
 // newRawConn wraps conn in a rawConn. It returns nil if conn is not a socket.
 func newRawConn(conn net.Conn) *rawConn {
-	socket, is := conn.(syscall.Conn)
-	if !is {
+	raw := netconn.NewRawConn(conn)
+	if raw == nil {
 		return nil
 	}
-	sys, err := socket.SyscallConn()
-	if err != nil {
-		return nil
-	}
-	c := &rawConn{Conn: conn, sys: sys}
-	c.in.step, c.out.step = c.tryRecv, c.trySend
+	c := &rawConn{RawConn: raw}
+	c.in.step = c.tryRecv
 	return c
 }
 
@@ -70,21 +55,9 @@ func (l rawListener) Accept() (net.Conn, error) {
 	return wrapTunnelConn(conn), err
 }
 
-func rawSocketSyscall(trap, fd uintptr, b []byte, flags uintptr) (int, error) {
-	for {
-		n, _, errno := unix.RawSyscall6(trap, fd, uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b)), flags, 0, 0)
-		if errno == 0 {
-			return int(n), nil
-		}
-		if errno != unix.EINTR {
-			return 0, errno
-		}
-	}
-}
-
 func (c *rawConn) tryRecv(fd uintptr) bool {
 	p := allocPiece(c.in.most)
-	p.n, c.in.err = rawSocketSyscall(unix.SYS_RECVFROM, fd, p.payloadBuffer()[:c.in.most], 0)
+	p.n, c.in.err = netconn.Receive(fd, p.payloadBuffer()[:c.in.most])
 	if c.in.err != nil {
 		p.free()
 		return c.in.err != unix.EAGAIN
@@ -93,35 +66,14 @@ func (c *rawConn) tryRecv(fd uintptr) bool {
 	return true
 }
 
-func (c *rawConn) trySend(fd uintptr) bool {
-	for {
-		n, err := rawSocketSyscall(unix.SYS_SENDTO, fd, c.out.rest, unix.MSG_NOSIGNAL)
-		c.out.rest = c.out.rest[n:]
-		c.out.err = err
-		if err != nil || len(c.out.rest) == 0 {
-			return err != unix.EAGAIN
-		}
-	}
-}
-
 // readPiece takes a buffer only when there is something to read. At the end of a stream the piece is empty.
 func (c *rawConn) readPiece(most int) (p *piece, err error) {
 	c.in.most = most
-	if err := c.sys.Read(c.in.step); err != nil {
+	if err := c.Socket().Read(c.in.step); err != nil {
 		return nil, err
 	}
 	p, c.in.piece = c.in.piece, nil
 	return p, c.in.err
-}
-
-// Write implements net.Conn.
-func (c *rawConn) Write(b []byte) (n int, err error) {
-	c.out.rest = b
-	if err = c.sys.Write(c.out.step); err == nil {
-		err = c.out.err
-	}
-	n, c.out.rest = len(b)-len(c.out.rest), nil
-	return n, err
 }
 
 // readAheadConn reads all available data from its socket at once, because TLS asks for only one record

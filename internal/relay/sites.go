@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/tree"
@@ -95,10 +96,14 @@ func (r *relay) serveSiteClient(f *frontend, conn net.Conn) bool {
 		r.sites.conns++
 	}
 	r.mu.Unlock()
-	if port != 0 {
-		server.ServeConn(conn, port == securePort, r.releaseSiteClient)
+	if port == 0 {
+		return false
 	}
-	return port != 0
+	if raw := netconn.NewRawConn(conn); raw != nil {
+		conn = raw
+	}
+	server.ServeConn(conn, port == securePort, r.releaseSiteClient)
+	return true
 }
 
 func (r *relay) releaseSiteClient() {

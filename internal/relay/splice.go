@@ -67,7 +67,7 @@ func spliceWhileLarge(to, from endpoint, allowed func() bool) error {
 	s := new(splicer)
 	fill, empty := s.fillPipe, s.emptyPipe
 	for large := true; large; {
-		if err := src.raw.sys.Read(fill); err != nil || s.held == 0 {
+		if err := src.raw.Socket().Read(fill); err != nil || s.held == 0 {
 			return cmp.Or(err, s.err)
 		}
 		large = s.held >= maxPiece/4
@@ -75,7 +75,7 @@ func spliceWhileLarge(to, from endpoint, allowed func() bool) error {
 			returnPipe(s.pipe, false)
 			return errLease
 		}
-		_ = dst.raw.sys.Write(empty) // after an error, s.held is not 0
+		_ = dst.raw.Socket().Write(empty) // after an error, s.held is not 0
 		returnPipe(s.pipe, s.held == 0)
 		if s.held > 0 {
 			_ = dst.handleWriteError(s.err)

@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"errors"
 	"io"
 	"net"
 	"sync"
@@ -65,9 +66,9 @@ func (s *stream) writePiece(p *piece) (err error) {
 
 func (s *stream) handleWriteError(err error) error {
 	switch {
-	case err == syscall.ECONNRESET:
+	case errors.Is(err, syscall.ECONNRESET):
 		s.reset.Store(true)
-	case err == syscall.EMSGSIZE: // an IPv6 datagram that is too large for IPv4
+	case errors.Is(err, syscall.EMSGSIZE): // an IPv6 datagram that is too large for IPv4
 		return nil
 	case err != nil && s.isUDP:
 		s.cut() // the program no longer listens, and the reading goroutine would not notice

@@ -4,6 +4,7 @@ package linux
 
 import (
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -12,7 +13,8 @@ import (
 // while the machine is suspended.
 func BootTime() time.Duration {
 	var ts unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &ts); err != nil {
+	// The relay reads this clock for each request. unix.ClockGettime would wake the monitor thread of Go's scheduler.
+	if _, _, err := unix.RawSyscall(unix.SYS_CLOCK_GETTIME, unix.CLOCK_BOOTTIME, uintptr(unsafe.Pointer(&ts)), 0); err != 0 {
 		panic("cannot read CLOCK_BOOTTIME: " + err.Error()) // Linux has had it since 2.6.39
 	}
 	return time.Duration(ts.Nano())

@@ -108,8 +108,8 @@ func (c *clientConn) RemoteAddr() net.Addr { return c.remote }
 // Read implements net.Conn.
 func (c *clientConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if err != nil && errors.Is(err, os.ErrDeadlineExceeded) {
-		return n, os.ErrDeadlineExceeded // net/http expects a net.Error, and the relay's sockets return an *os.PathError
+	if errors.Is(err, os.ErrDeadlineExceeded) { // net/http interrupts a read after each answer, and must not be held back
+		return n, err
 	}
 	c.sinceIdle.received.Add(int64(n))
 	c.waitWhileOverloaded()
@@ -136,7 +136,7 @@ func (c *clientConn) Close() error {
 	if c.isClosing.Swap(true) {
 		return nil
 	}
-	half, canHalfClose := c.Conn.(netconn.HalfCloser)
+	half, canHalfClose := netconn.Innermost(c.Conn).(netconn.HalfCloser)
 	if !c.lingers.Load() || !canHalfClose || half.CloseWrite() != nil {
 		c.closeNow()
 		return nil
