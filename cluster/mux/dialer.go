@@ -9,6 +9,8 @@ import (
 	"net"
 	"syscall"
 	"time"
+
+	"github.com/selfware/selfware/internal/base/netconn"
 )
 
 // Dialer opens authenticated connections to the cluster ports of other nodes. Many goroutines
@@ -63,7 +65,7 @@ func (d *Dialer) connect(ctx context.Context, node, addr string, p Purpose) (*Co
 	if err != nil {
 		return nil, err
 	}
-	c, err := d.runHandshake(ctx, nc, p)
+	c, err := d.runHandshake(ctx, netconn.WithRawCalls(nc), p)
 	if err == nil && node != "" && c.peer != node {
 		err = fmt.Errorf("%w: %s was expected there, but %s is there now", ErrWrongNode, node, c.peer)
 	}

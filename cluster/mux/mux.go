@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/internal/base/netconn"
 	"github.com/selfware/selfware/internal/base/wait"
 )
 
@@ -180,7 +181,7 @@ func (m *Mux) acceptAll(ctx context.Context, wg *sync.WaitGroup) error {
 			conn.Close()
 			return nil
 		}
-		h := m.pending.add(conn)
+		h := m.pending.add(netconn.WithRawCalls(conn))
 		wg.Go(func() {
 			defer func() { <-m.slots }()
 			m.serveHandshake(h)
