@@ -52,6 +52,7 @@ type revisionMemory struct {
 
 // getOrAddRevision returns the measurements for a program.
 func (p *poolMemory) getOrAddRevision(program *tree.Program) *revisionMemory {
+	program = withoutVolumeState(program)
 	for _, r := range slices.Backward(p.revisions) {
 		if reflect.DeepEqual(r.program, program) {
 			return r
@@ -60,6 +61,17 @@ func (p *poolMemory) getOrAddRevision(program *tree.Program) *revisionMemory {
 	r := &revisionMemory{program: program}
 	p.revisions = append(p.revisions[max(0, len(p.revisions)-maxRevisions+1):], r)
 	return r
+}
+
+// withoutVolumeState returns a copy of an order's program that is equal for all instances of a revision.
+func withoutVolumeState(ordered *tree.Program) *tree.Program {
+	p := *ordered
+	p.Volumes = slices.Clone(p.Volumes)
+	for i := range p.Volumes {
+		v := &p.Volumes[i]
+		v.Generation, v.Opened, v.Mark = 0, 0, 0
+	}
+	return &p
 }
 
 // demand is the evidence for how much memory one start needs.

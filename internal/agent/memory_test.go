@@ -106,6 +106,20 @@ func TestWaveWakesAsManyAsFit(t *testing.T) {
 	})
 }
 
+func TestInstancesWithVolumesShareTheirMeasurement(t *testing.T) {
+	trialWithVolume := func(i int) link.Order {
+		o, number := trial(i, 1, "v2"), uint64(i+1)
+		o.Program.Volumes = []tree.Volume{{Name: "data", Generation: number, Opened: number, Mark: number}}
+		return o
+	}
+	runDeployTest(t, func(d *deployTest) {
+		d.order(trialWithVolume(0))
+		d.order(passed(trialWithVolume(0)))
+		d.order(trialWithVolume(1), trialWithVolume(2), trialWithVolume(3))
+		d.expect(3, 0, "")
+	})
+}
+
 func TestLimitLetsUnmeasuredStartsRunTogether(t *testing.T) {
 	runDeployTest(t, func(d *deployTest) {
 		var wave []link.Order
