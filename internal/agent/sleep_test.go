@@ -26,6 +26,7 @@ type sleepRig struct {
 	launches         []Launch
 	isMarked         bool
 	keepsStoredFiles bool
+	portsAreMissing  bool
 	idleAfter        time.Duration
 	skipsFirstPeriod bool
 	idle, wanted     []tree.Ref
@@ -42,6 +43,7 @@ func (r *sleepRig) Hold(time.Duration)                   {}
 func (r *sleepRig) Start(l Launch) error                 { r.launches = append(r.launches, l); return nil }
 func (r *sleepRig) MarkAsleep(_ tree.Ref, isAsleep bool) { r.isMarked = isAsleep }
 func (r *sleepRig) Sleep(tree.Ref, fence.Token)          {}
+func (r *sleepRig) MayStart(*tree.Program) bool          { return !r.portsAreMissing }
 
 func (r *sleepRig) Retain(wanted func(string) bool) { r.keepsStoredFiles = wanted(sleeperRef.Path) }
 
@@ -264,4 +266,20 @@ func TestNextAgentAdoptsSleepers(t *testing.T) {
 		r.news(&r.wanted)
 		r.expect("with a client", 1)
 	}
+}
+
+func TestWakeThatWaitsForPortsPlansNoOtherChild(t *testing.T) {
+	r := newSleepRig(t)
+	r.startAndFallAsleep()
+	r.a.table.getOrAddEntry("shop/other")
+	r.portsAreMissing = true
+	r.news(&r.wanted)
+	r.expect("without its ports", 1)
+	r.portsAreMissing = false
+	r.a.onPortsChanged()
+	if planned := len(r.a.table.dirty); planned != 1 {
+		t.Errorf("%d children are planned", planned)
+	}
+	r.a.reconcile()
+	r.expect("with its ports", 2)
 }
