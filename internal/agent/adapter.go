@@ -100,7 +100,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 			FailureThreshold: q.FailureThreshold, SuccessThreshold: q.SuccessThreshold,
 		}
 	}
-	s.Memo, s.ProxyPorts = l.Memo, proxyPortsOf(l)
+	s.Memo, s.Ports, s.ProxyPorts = l.Memo, l.Listens, proxyPortsOf(l)
 	if required := requiredPortsOf(l); s.Probe == nil && len(required) > 0 {
 		s.Probe = &runner.Probe{Listens: required}
 	}

@@ -171,6 +171,7 @@ func TestSpecOf(t *testing.T) {
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}
 	listens := []sockets.Port{{Network: "tcp", Number: 1}, {Network: "udp", Number: 1}, {Network: "tcp", Number: 2}}
 	p.Probe.Delay, want.Probe.Delay, want.Probe.DelayPorts = 5, 5, listens
+	want.Ports = listens
 	got := runnerSpecOf(Launch{Path: "shop/api", Epoch: 5, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, LeaseOnly: true, Paused: true, Tail: true, IsWake: true, Memo: "m", Folders: want.Folders, writers: want.Writers})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)

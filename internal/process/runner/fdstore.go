@@ -15,11 +15,15 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 )
 
 // A child can store descriptors with FDSTORE=1, and its next process on this node receives them as
 // sd_listen_fds(3) describes. The keeper holds a copy of each descriptor for the next runner.
+//
+// A socket that listens on one of the child's own ports is not stored. The next process gets another port, or needs its
+// fixed port to be free. The relay holds the clients until that process listens.
 
 const (
 	// maxStoredFiles is how many descriptors a child may store.
@@ -61,6 +65,25 @@ func (f storedFile) isSameFile(fd int) bool {
 	return unix.Fstat(f.fd, &a) == nil && unix.Fstat(fd, &b) == nil && a.Mode&unix.S_IFMT == unix.S_IFSOCK && a.Dev == b.Dev && a.Ino == b.Ino
 }
 
+// listensOnAny reports whether fd is a socket that receives the clients of one of the ports. A connection is no such socket.
+func listensOnAny(fd int, ports []sockets.Port) bool {
+	var port sockets.Port
+	switch addr, _ := unix.Getsockname(fd); addr := addr.(type) { // it fails for other files
+	case *unix.SockaddrInet4:
+		port.Number = addr.Port
+	case *unix.SockaddrInet6:
+		port.Number = addr.Port
+	}
+	switch protocol, _ := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_PROTOCOL); protocol {
+	case unix.IPPROTO_TCP, unix.IPPROTO_MPTCP:
+		port.Network = "tcp"
+	case unix.IPPROTO_UDP:
+		port.Network = "udp"
+	}
+	_, noPeer := unix.Getpeername(fd)
+	return noPeer != nil && slices.ContainsFunc(ports, func(p sockets.Port) bool { return p.Network == port.Network && p.Number == port.Number })
+}
+
 // fdStoreID identifies the user and the command that descriptors are stored for. Another user must not
 // get the descriptors, and another command would not expect them.
 func fdStoreID(s *Spec) string {
@@ -84,7 +107,7 @@ func (r *Runner) handleFDStore(p *proc, lines []string, fds []int) (rest []int) 
 	r.dropStoredFiles(p.name, storedFile.isHungUp)
 	for _, fd := range fds {
 		f := storedFile{fd: fd, Child: p.name, Store: p.notify.store, Name: name, Keep: slices.Contains(lines, "FDPOLL=0"), At: BootTime()}
-		if !r.addStoredFile(f) {
+		if listensOnAny(fd, p.notify.ports) || !r.addStoredFile(f) {
 			rest = append(rest, fd)
 		}
 	}

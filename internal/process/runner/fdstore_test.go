@@ -2,11 +2,15 @@ package runner
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/network/sockets"
 )
 
 // sayWithFile sends a message with a new file that has the last letter of it.
@@ -70,5 +74,52 @@ func TestFDStoreDropsWhatIsOfNoUse(t *testing.T) {
 		if len(rest) != 1 || len(lent) != want {
 			t.Errorf("%s: %d refused, %d passed on", poll, len(rest), len(lent))
 		}
+	}
+}
+
+// TestFDStoreRefusesListenerOfOwnPort: it would keep the next process from listening. A connection to that port, and a
+// listener on another port, are stored.
+func TestFDStoreRefusesListenerOfOwnPort(t *testing.T) {
+	listen := func() *net.TCPListener {
+		lis, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { lis.Close() })
+		return lis
+	}
+	own, other := listen(), listen()
+	client, err := net.Dial("tcp", own.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	accepted, err := own.AcceptTCP()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer accepted.Close()
+
+	h := newHeirs(t, 2)
+	g := h.next()
+	g.start(Spec{Key: "c", Name: "w", Argv: []string{"sleep", "600"}, Notify: true, Ports: []sockets.Port{{Network: "tcp", Number: own.Addr().(*net.TCPAddr).Port}}})
+	g.wait("c", Up)
+	h.crash(g)
+	g = h.next()
+	for name, socket := range map[string]syscall.Conn{"own": own, "other": other, "accepted": accepted} {
+		raw, err := socket.SyscallConn()
+		if err != nil {
+			t.Fatal(err)
+		}
+		raw.Control(func(fd uintptr) {
+			copied, _ := unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0)
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			refused := g.handleFDStore(g.byKey["c"], []string{"FDSTORE=1"}, []int{copied})
+			closeAll(refused)
+			if isRefused := len(refused) > 0; isRefused != (name == "own") {
+				t.Errorf("the socket %q is refused: %v", name, isRefused)
+			}
+		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/keeper/wire"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"
@@ -40,6 +41,8 @@ type note struct {
 	UID        uint32        `json:",omitempty"`
 	Store      string        `json:",omitempty"` // see fdStoreID
 	Watchdog   watchdogPID   `json:",omitempty"`
+	// Ports are those of its Spec, if it has a notify socket.
+	Ports []sockets.Port `json:",omitempty"`
 	// Unwell is the cause of the stop, if that is a failed liveness check.
 	Unwell *health.HealthStatus `json:",omitempty"`
 	Probe  *Spec                `json:",omitempty"` // what its checks need
@@ -144,6 +147,7 @@ func (p *proc) restoreFromNote(n note) {
 func (s *notifyState) addToNote(n *note) {
 	n.UID = s.uid
 	n.Store = s.store
+	n.Ports = s.ports
 	n.Ready = s.ready
 	n.Leaving = s.leaving
 	n.Says = s.status
@@ -161,6 +165,7 @@ func (s *notifyState) restoreFromNote(n note) {
 	s.changed = make(chan struct{}, 1)
 	s.uid = n.UID
 	s.store = n.Store
+	s.ports = n.Ports
 	s.ready = n.Ready
 	s.leaving = n.Leaving
 	s.status = n.Says

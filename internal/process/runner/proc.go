@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/internal/network/sockets"
 	"github.com/selfware/selfware/internal/process/keeper/leftover"
 	"github.com/selfware/selfware/internal/process/oci"
 	"github.com/selfware/selfware/internal/process/runner/logs"
@@ -201,10 +202,11 @@ func (h *healthState) stopChecks() {
 
 // notifyState holds the NOTIFY_SOCKET of a proc and what the program has sent to it.
 type notifyState struct {
-	fd      int           // the socket, or -1
-	uid     uint32        // the user that the program was started as
-	store   string        // see fdStoreID
-	changed chan struct{} // capacity 1: signals a change of this state; nil if nobody can wait for one
+	fd      int            // the socket, or -1
+	uid     uint32         // the user that the program was started as
+	store   string         // see fdStoreID
+	ports   []sockets.Port // Spec.Ports; nil without a socket
+	changed chan struct{}  // capacity 1: signals a change of this state; nil if nobody can wait for one
 
 	ready         bool          // READY=1
 	leaving       bool          // STOPPING=1

@@ -95,6 +95,9 @@ func (r *Runner) beginForking(p *proc, l *launch, files *childFiles) (note []byt
 	p.notify.uid = files.plan.uid
 	p.notify.store = files.plan.store
 	p.notify.watchdog = files.plan.watchdog
+	if p.notify.fd >= 0 {
+		p.notify.ports = s.Ports
+	}
 	if p.health.checks != nil || p.notify.fd >= 0 {
 		p.notify.changed = make(chan struct{}, 1)
 	}

@@ -93,6 +93,8 @@ type Spec struct {
 	// IsWake is true if a client waits for this start. Its health checks are then repeated quickly until they have passed.
 	IsWake bool `json:"-"`
 
+	// Ports are the ports that the node has given to the child.
+	Ports []sockets.Port `json:",omitempty"`
 	// ProxyPorts are the ports on which the child expects a header of the PROXY protocol. TCP, HTTP and
 	// gRPC checks send that header when they connect to one of them.
 	ProxyPorts []int `json:",omitempty"`

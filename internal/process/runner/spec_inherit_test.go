@@ -55,6 +55,7 @@ var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"Liveness":        {cleared, cleared},
 	"Paused":          {inherited, cleared},
 	"IsWake":          {inherited, cleared}, // the client also waits for the start hooks
+	"Ports":           {inherited, cleared}, // only a child can store descriptors
 	"ProxyPorts":      {inherited, cleared}, // only network checks use it
 	"Hooks":           {cleared, cleared},
 	"privilegedFor":   {cleared, cleared}, // only a privileged hook has it
