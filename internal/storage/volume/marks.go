@@ -20,10 +20,17 @@ import (
 // more than this.
 const markEvery = time.Minute
 
+// markDelay is how long a node collects starts and exits if the cluster has more than fewVolumes. Otherwise each wake and
+// each sleep of a named pool would cost a log entry and a plan of its own. The regular marks are not delayed.
+const markDelay = 5 * time.Second
+
 // markState is guarded by Manager.mu.
 type markState struct {
 	wake chan struct{}
-	// used has the volumes that were used since their mark was raised. The value counts the uses.
+	// delayed has the volumes whose use waits for markDelay, which timer measures.
+	delayed map[string]bool
+	timer   *time.Timer
+	// used has the other volumes that were used since their mark was raised. The value counts the uses.
 	used map[string]int
 	// unrecorded has the marks that are on disk, but not in the plan. It is replaced, never modified.
 	unrecorded map[string]diskMark
@@ -32,7 +39,7 @@ type markState struct {
 type diskMark struct{ generation, mark uint64 }
 
 func newMarkState() markState {
-	return markState{wake: make(chan struct{}, 1), used: map[string]int{}}
+	return markState{wake: make(chan struct{}, 1), delayed: map[string]bool{}, used: map[string]int{}}
 }
 
 // NoteUse says that a worker has just started on these folders, or has exited. It returns at once.
@@ -41,14 +48,39 @@ func (m *Manager) NoteUse(paths []string) {
 	defer m.mu.Unlock()
 	for _, path := range paths {
 		if name := nameOfPath(path); name != "" {
-			m.marks.used[name]++
+			m.marks.delayed[name] = true
 		}
 	}
-	wait.Wake(m.marks.wake)
+	switch {
+	case m.plan == nil || len(m.plan.All) <= fewVolumes:
+		m.marks.endDelay()
+	case m.marks.timer == nil:
+		m.marks.timer = time.AfterFunc(markDelay, m.endMarkDelay)
+	}
+}
+
+// endMarkDelay makes the marks for all earlier calls of NoteUse due.
+func (m *Manager) endMarkDelay() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.marks.endDelay()
+}
+
+func (s *markState) endDelay() {
+	if s.timer != nil {
+		s.timer.Stop()
+		s.timer = nil
+	}
+	for name := range s.delayed { // order-free: only counts
+		s.used[name]++
+	}
+	clear(s.delayed)
+	wait.Wake(s.wake)
 }
 
 // AwaitMarks waits until the leader has recorded the marks for all earlier calls of NoteUse, or ctx ends.
 func (m *Manager) AwaitMarks(ctx context.Context) {
+	m.endMarkDelay()
 	m.waitUntil(ctx, func() bool { return len(m.marks.used)+len(m.marks.unrecorded) == 0 })
 }
 
@@ -89,6 +121,7 @@ func (m *Manager) noteCurrentUse(ctx context.Context) {
 	defer cancel()
 	paths, _ := m.cfg.InUse(ctx) // the next round tries again
 	m.NoteUse(paths)
+	m.endMarkDelay()
 }
 
 // updateMarks raises the marks of the volumes that were used or accepted, and reports those that p lacks. It logs its errors.

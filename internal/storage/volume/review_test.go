@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -42,8 +43,12 @@ func TestLargePlanTouchesOnlyChangedVolumesUntilTheReview(t *testing.T) {
 		if _, err := os.Lstat(homeDir(n.place.Store, removed.Name)); err == nil {
 			c.Error("the removed volume is still there")
 		}
-		if copies := n.m.Report().Copies; len(copies) != 2 || copies[0].Fault != "" || copies[1].Mark != 1 {
+		if copies := n.m.Report().Copies; len(copies) != 2 || copies[0].Fault != "" || copies[1].Mark != 0 {
 			c.Errorf("before the review, the node reports %+v", copies)
+		}
+		c.pass(markDelay)
+		if copies := n.m.Report().Copies; copies[0].Fault != "" || copies[1].Mark != 1 {
+			c.Errorf("after the delay of marks, the node reports %+v", copies)
 		}
 		c.pass(reviewEvery)
 		if copies := n.m.Report().Copies; copies[0].Fault == "" {
@@ -53,6 +58,14 @@ func TestLargePlanTouchesOnlyChangedVolumesUntilTheReview(t *testing.T) {
 		publish()
 		if copies := n.m.Report().Copies; copies[0].Fault != "" {
 			c.Errorf("after the repair, the node reports %+v", copies)
+		}
+
+		n.m.NoteUse([]string{Path(n.place.Store, broken.Name)})
+		stopping, cancel := context.WithTimeout(c.Context(), markDelay/2)
+		defer cancel()
+		n.m.AwaitMarks(stopping)
+		if copies := n.m.Report().Copies; copies[0].Mark != 1 {
+			c.Errorf("a node that stops reports %+v", copies)
 		}
 	})
 }
