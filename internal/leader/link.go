@@ -238,11 +238,23 @@ func (l *link) sendPlan(ctx context.Context, client *store.Client) bool {
 	return true
 }
 
-// isOutdated reports whether the assignment has a plan that was not sent yet.
+// isOutdated reports whether the assignment has a plan that must be sent now. News that only concerns other nodes waits for
+// the next plan, so that a new volume does not cost a plan for each node of the cluster.
 func (l *link) isOutdated() bool {
 	p := l.assignment().plan
 	p.Version.Seq = l.sent.Version.Seq
+	if sent := &l.sent.Volumes; sent.LastGeneration > 0 && onlyAddsVolumesElsewhere(sent.All, p.Volumes.All) {
+		// A plan with a LastGeneration lists all volumes. So the added volumes are new, and this node has no copy of them.
+		p.Volumes.All, p.Volumes.LastGeneration = sent.All, sent.LastGeneration
+	}
 	return !p.Equal(l.sent)
+}
+
+// onlyAddsVolumesElsewhere reports whether next has all volumes of old unchanged, and no further volume of the plan's node.
+func onlyAddsVolumesElsewhere(old, next []plan.Volume) bool {
+	return !slices.ContainsFunc(plan.FindEdits(old, next, plan.Volume.Compare), func(e plan.Edit[plan.Volume]) bool {
+		return e.Drop > 0 || slices.ContainsFunc(e.Insert, func(v plan.Volume) bool { return v.Here })
+	})
 }
 
 // pollResult is the answer to a long poll.

@@ -171,3 +171,31 @@ func TestFetchWithoutProgressStalls(t *testing.T) {
 		}
 	})
 }
+
+func TestNewVolumeOfAnotherNodeNeedsNoPlan(t *testing.T) {
+	own := plan.Volume{Name: "shop/a", ID: 1, Generation: 1, Here: true}
+	other := plan.Volume{Name: "shop/b", ID: 2, Generation: 2}
+	before := plan.Volumes{LastGeneration: 2, All: []plan.Volume{own, other}}
+	with := func(volumes ...plan.Volume) plan.Volumes { return plan.Volumes{LastGeneration: 3, All: volumes} }
+	incoming := with(own, other)
+	incoming.Incoming = []plan.Transfer{{Generation: 3}}
+	for _, c := range []struct {
+		name       string
+		sent, next plan.Volumes
+		isOutdated bool
+	}{
+		{"a creation elsewhere", before, with(own, other), false},
+		{"a new volume elsewhere", before, with(own, other, plan.Volume{Name: "shop/c", ID: 3, Generation: 3}), false},
+		{"a creation here", before, incoming, true},
+		{"a new volume here", before, with(own, other, plan.Volume{Name: "shop/c", ID: 3, Generation: 3, Here: true}), true},
+		{"a move between other nodes", before, with(own, plan.Volume{Name: other.Name, ID: 2, Generation: 3}), true},
+		{"a removal elsewhere", before, with(own), true},
+		{"the first list of volumes", plan.Volumes{}, with(other), true},
+	} {
+		l := newBareLink(t.Context())
+		l.sent.Volumes, l.next.plan.Volumes = c.sent, c.next
+		if l.isOutdated() != c.isOutdated {
+			t.Errorf("after %s, isOutdated returns %v", c.name, !c.isOutdated)
+		}
+	}
+}
