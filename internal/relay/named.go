@@ -141,11 +141,11 @@ func (unixSocket) Close() error { return nil }
 func (r *relay) maintainNamed() {
 	s := &r.named
 	var faults []Fault
-	unpublished := r.cfg.Network.PublishSockets()
+	unpublished, now := r.cfg.Network.PublishSockets(), r.cfg.Clock()
 	for _, instance := range s.instances { // order-free: sorted below
 		for _, f := range instance.frontends {
 			r.reconcileFrontend(f)
-			f.dropIdleUDPClients(r.cfg.Clock())
+			f.dropIdleUDPClients(now)
 			if why := f.fault; why != "" {
 				faults = append(faults, Fault{ID: f.address.poolID(), Why: why})
 			} else if unpublished != nil && !f.forContainers {
@@ -160,7 +160,7 @@ func (r *relay) maintainNamed() {
 		r.reportChanged.fire()
 	}
 	if len(s.layout.pools) > 0 {
-		r.table.Prune(func(worker string) bool { return s.layout.pools[path.Dir(worker)] == nil || s.instances[worker] != nil })
+		r.table.Prune(func(worker string) bool { return s.instances[worker] != nil || s.layout.pools[path.Dir(worker)] == nil })
 	}
 }
 
