@@ -25,6 +25,10 @@ const (
 	fastRetryInterval = time.Millisecond
 	slowRetryInterval = 20 * time.Millisecond
 	fastRetryPeriod   = 3 * time.Second
+	// When many programs start at once, the retries of their clients would take the processor that the programs need. So a
+	// pause lasts at least retrySpacing for each other client that pauses, up to crowdedRetryInterval.
+	retrySpacing         = 500 * time.Microsecond
+	crowdedRetryInterval = 100 * time.Millisecond
 	// refusalTime is how long a failed retry also counts for new clients.
 	refusalTime = 5 * time.Millisecond
 	// An instance is tried last for avoidAfterRefusal after its gate has not accepted a client.
@@ -201,10 +205,18 @@ func (r *relay) retryUntilConnected(ctx context.Context, a *address, q question)
 			return f
 		}
 		r.withLock(func() { a.refused = refusal{q.Network, time.Now().Add(refusalTime)} })
-		if !sleepOrWake(ctx, step, changed) {
+		if !r.pauseBeforeRetry(ctx, step, crowdedRetryInterval, changed) {
 			return nil
 		}
 	}
+}
+
+// pauseBeforeRetry waits for a time from shortest to longest, which grows with the number of clients that pause, or until
+// wake is closed. It returns false if ctx has ended.
+func (r *relay) pauseBeforeRetry(ctx context.Context, shortest, longest time.Duration, wake <-chan struct{}) bool {
+	others := r.pausing.Add(1) - 1
+	defer r.pausing.Add(-1)
+	return sleepOrWake(ctx, min(max(shortest, time.Duration(others)*retrySpacing), longest), wake)
 }
 
 // tryBackendsInTurn calls tryBackends after the waiting clients that have already been released.

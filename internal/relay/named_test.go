@@ -2,6 +2,7 @@ package relay_test
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"testing"
 	"time"
@@ -108,6 +109,33 @@ func TestNamesOutlastAgentAndRelay(t *testing.T) {
 		w.tell(link.PortsDown{Named: link.NamedInstances{IsComplete: true}})
 		if w.a.dialNamed(acme) != nil {
 			w.Error("a name that was removed while the node had no session accepts a connection")
+		}
+	})
+}
+
+// Each attempt to connect reads the clock twice.
+func TestManyWaitingClientsRetryLessOften(t *testing.T) {
+	const names, maxReadsPerSecond = 200, 10_000
+	inWorld(t, func(w *world) {
+		w.declarePool()
+		var programs []*program
+		for i := range names {
+			programs = append(programs, w.routeNamed(w.b.start(fmt.Sprint(child, "/c", i), 0)))
+		}
+		var waiting []net.Conn
+		for _, p := range programs {
+			waiting = append(waiting, w.b.dialNamed(p.Path))
+		}
+		before := w.b.clockReads.Load()
+		pass(time.Second)
+		if reads := w.b.clockReads.Load() - before; reads > maxReadsPerSecond {
+			w.Errorf("in a second, the relay has read its clock %d times", reads)
+		}
+		for _, p := range programs {
+			p.listen()
+		}
+		for i, p := range programs {
+			w.reaches(waiting[i], p)
 		}
 	})
 }

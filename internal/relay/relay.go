@@ -27,6 +27,8 @@ type relay struct {
 	queued atomic.Int64
 	// grown is the counter that tunnel.grown points to.
 	grown atomic.Int64
+	// pausing counts the clients in pauseBeforeRetry.
+	pausing atomic.Int64
 
 	mu         sync.Mutex // never held while waiting for the network
 	node       *Node      // nil before the first Update

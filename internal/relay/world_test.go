@@ -48,6 +48,8 @@ type node struct {
 	// frozen is how far its clock is ahead of its timers, as after a suspension.
 	frozen  atomic.Int64
 	unready atomic.Bool
+	// clockReads measures the work of its relay.
+	clockReads atomic.Int64
 }
 
 func inWorld(t *testing.T, test func(w *world)) {
@@ -75,7 +77,10 @@ func (w *world) node(ip string) *node {
 	return n
 }
 
-func (n *node) clock() time.Duration { return time.Duration(time.Now().UnixNano() + n.frozen.Load()) }
+func (n *node) clock() time.Duration {
+	n.clockReads.Add(1)
+	return time.Duration(time.Now().UnixNano() + n.frozen.Load())
+}
 
 func (n *node) startAgent(memos ...string) {
 	n.Controller = control.New(control.Config{
