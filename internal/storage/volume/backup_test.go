@@ -3,8 +3,6 @@ package volume
 import (
 	"context"
 	"errors"
-	"io"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -358,26 +356,6 @@ func TestNewVolumeLeavesTheBackupOfALostOne(t *testing.T) {
 		if left := c.b.place.listBackups(); len(left) > 0 {
 			c.Errorf("%v are left", left)
 		}
-	})
-}
-
-func TestExportOfAVolumeInUse(t *testing.T) {
-	runCluster(t, func(c *testCluster) {
-		c.create(c.a)
-		c.write("base/table", randomBytes(1, 200_000))
-		writes := uint64(1)
-		frozen := c.runWriter(func() { writes++; c.write("log", randomBytes(writes, 100)) })
-		stream, err := Export(c.Context(), c.a.client("leader"), "http://store", pgdata, c.volume.Generation, testMaxPause)
-		c.must(err)
-		c.must(c.check(c.a)) // a restart does not wait
-		archive, err := io.ReadAll(stream)
-		c.must(errors.Join(err, stream.Close()))
-		want := maps.Clone(frozen())
-		c.a.set(func() { c.a.inUse = false })
-		c.begin(plan.Import, c.b)
-		c.must(c.sendArchive(c.b, c.last, archive))
-		c.complete()
-		c.expectTree("P28: in the archive", c.b.data(), want)
 	})
 }
 

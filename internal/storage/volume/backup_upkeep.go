@@ -22,11 +22,9 @@ const keepUnfinished = 25 * time.Hour
 
 // backupState is guarded by Manager.mu.
 type backupState struct {
-	// snapshots has the snapshots of outgoing backups, and exports the backups that this node makes for its own exports.
-	// Both are by the generation of the transfer.
+	// snapshots has the snapshots of outgoing backups, by the generation of the transfer.
 	snapshots       map[uint64]*snapshotSlot
 	allowsSnapshots bool
-	exports         map[uint64]plan.Transfer
 	// missing and notices are for the report. They are replaced, never modified.
 	missing []uint64
 	notices []notice.Notice

@@ -36,7 +36,8 @@ func prepareMirrorSnapshot(ctx context.Context, folder, scratch string, free int
 }
 
 // captureVolumes makes one attempt to take a snapshot: of the devices if all volumes allow that, and otherwise of the files.
-func (m *Manager) captureVolumes(ctx context.Context, t plan.Transfer, earlier map[string]*scanResult) (*snapshot, error) {
+// fromDevice, if it is not nil, gets the files of a device that are not settled, instead of the hashers.
+func (m *Manager) captureVolumes(ctx context.Context, t plan.Transfer, earlier map[string]*scanResult, fromDevice captureFunc) (*snapshot, error) {
 	s := &snapshot{volumes: make(map[string]*scanResult)}
 	if whyNot := m.prepareDevices(ctx, t, s); whyNot != nil {
 		s.remove()
@@ -50,7 +51,7 @@ func (m *Manager) captureVolumes(ctx context.Context, t plan.Transfer, earlier m
 	for i, v := range t.Volumes {
 		if err == nil {
 			s.volumes[v.Name] = &scanResult{final: true, settled: earlier[v.Name].settled, device: s.devices[i]}
-			err = m.scanDevice(ctx, s.volumes[v.Name])
+			err = m.scanDevice(ctx, s.volumes[v.Name], fromDevice)
 			err = cmp.Or(s.devices[i].Check(ctx), err)
 		}
 	}
@@ -121,7 +122,7 @@ func takeDevices(ctx context.Context, devices []blockSnapshot, limit time.Durati
 }
 
 // scanDevice completes result from its device. It does not read the settled files, which have the same inodes and ctimes there.
-func (m *Manager) scanDevice(ctx context.Context, result *scanResult) error {
+func (m *Manager) scanDevice(ctx context.Context, result *scanResult, capture captureFunc) error {
 	dir, err := result.device.Mount()
 	if err != nil {
 		return fmt.Errorf("cannot mount its snapshot: %w", err)
@@ -132,7 +133,7 @@ func (m *Manager) scanDevice(ctx context.Context, result *scanResult) error {
 	if err := cmp.Or(err, unix.Stat(data, &st)); err != nil {
 		return err
 	}
-	walk := &scanner{inBackground: m.cfg.InBackground, earlier: make(map[inode]settledFile, len(result.settled))}
+	walk := &scanner{inBackground: m.cfg.InBackground, capture: capture, earlier: make(map[inode]settledFile, len(result.settled))}
 	for file, settled := range result.settled {
 		walk.earlier[inode{st.Dev, file.number}] = settled
 	}
@@ -159,4 +160,5 @@ func (s *snapshot) closeDevices() {
 	for _, device := range s.devices {
 		device.Close()
 	}
+	s.devices = nil
 }

@@ -25,7 +25,7 @@
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
 //	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved or +released may follow
 //	STORE/backups/OWNER/NUMBER@VOLUME+ID/      a backup, or the spare in which the next is built; it also has a manifest
-//	STORE/scratch/                             snapshots, and the hashes of unchanged files; deleted at each start
+//	STORE/scratch/                             snapshots, exports, and the hashes of unchanged files; deleted at each start
 //	STORE/restic/                              the cache of restic
 //	STORE/discarded/                           copies that are being deleted
 //

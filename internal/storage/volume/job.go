@@ -1,7 +1,6 @@
 package volume
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,8 +32,6 @@ type job struct {
 	archives chan *archive
 	// ended is closed when the job is Ready or has failed for good.
 	ended chan struct{}
-	// scratchDir is the folder of the job's only volume if the job is for an export, and otherwise "".
-	scratchDir string
 	// releases end the job's locks on the copies that it will replace.
 	releases []func()
 
@@ -152,7 +149,7 @@ func (j *job) addProgress(bytes int64) {
 // dir returns the folder in which the job builds a volume, and dataDir the folder of its data.
 func (j *job) dir(v plan.Volume) string {
 	if j.transfer.Kind == plan.Backup {
-		return cmp.Or(j.scratchDir, j.m.cfg.Place.backupDir(v.Name, v.ID, j.transfer.Generation))
+		return j.m.cfg.Place.backupDir(v.Name, v.ID, j.transfer.Generation)
 	}
 	return j.m.cfg.Place.incomingDir(v.Name, j.transfer.Generation)
 }

@@ -131,7 +131,7 @@ func New(cfg Config) *Manager {
 		wakeReconciler: make(chan struct{}, 1), wakeCleaner: make(chan struct{}, 1), wakeMeasurer: make(chan struct{}, 1),
 		copyTurn: make(chan struct{}, 1), changed: make(chan struct{}), marks: newMarkState(), stranded: strandedState{wake: make(chan struct{}, 1)},
 		jobs: map[uint64]*job{}, sizes: map[string]measurement{}, scans: map[scanKey]*scanResult{},
-		backupTurn: make(chan struct{}, 1), backups: backupState{snapshots: map[uint64]*snapshotSlot{}, exports: map[uint64]plan.Transfer{}},
+		backupTurn: make(chan struct{}, 1), backups: backupState{snapshots: map[uint64]*snapshotSlot{}},
 	}
 	m.clearScratch = sync.OnceFunc(m.discardScratch)
 	return m
@@ -171,9 +171,6 @@ func (m *Manager) forgetScansLocked() {
 
 // findOutgoingLocked returns a transfer of which this node is the source. There must be a plan.
 func (m *Manager) findOutgoingLocked(generation uint64) (plan.Transfer, bool) {
-	if t, isExport := m.backups.exports[generation]; isExport {
-		return t, true
-	}
 	return findTransfer(m.plan.Outgoing, generation)
 }
 

@@ -8,7 +8,6 @@ import (
 	"io"
 	"time"
 
-	"github.com/selfware/selfware/internal/base/linux"
 	"github.com/selfware/selfware/internal/base/wait"
 	"github.com/selfware/selfware/internal/storage/folder"
 	"github.com/selfware/selfware/internal/wire/plan"
@@ -37,8 +36,6 @@ type mover struct {
 	passes  int
 	// openTargetCopy returns the targetCopy for a volume.
 	openTargetCopy func(ctx context.Context, v plan.Volume, final bool) (*targetCopy, error)
-	// isTemporary is set if the copy need not survive a crash.
-	isTemporary bool
 	// instant says when the source was frozen for the last pass of a backup.
 	instant plan.Instant
 	// received counts the bytes of all blocks.
@@ -234,11 +231,7 @@ func (mv *mover) completeTargetCopy(ctx context.Context, c *targetCopy, scan rem
 	if err := errors.Join(writeRecord(c.root, scan.record), writeContentRecord(c.root, scan.content)); err != nil {
 		return err
 	}
-	syncData := mv.m.syncData
-	if mv.isTemporary {
-		syncData = func(*linux.WriteWatch, []string) error { return nil }
-	}
-	if err := c.setAttributesAndSync(syncData); err != nil || !scan.final {
+	if err := c.setAttributesAndSync(mv.m.syncData); err != nil || !scan.final {
 		return err
 	}
 	return c.verify(ctx, scan.manifest)

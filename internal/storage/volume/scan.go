@@ -38,7 +38,12 @@ func inodeOf(st *unix.Stat_t) inode { return inode{st.Dev, st.Ino} }
 type settledFile struct {
 	ctime unix.Timespec
 	entry folder.Entry
+	// spooled is set for an export, which copies the file and leaves the hashes in entry zero.
+	spooled spooledFile
 }
+
+// captureFunc copies a file whose content a scan does not know. It must close the file.
+type captureFunc func(f *os.File, e folder.Entry) error
 
 // scanner makes the manifest of a volume.
 type scanner struct {
@@ -56,14 +61,18 @@ type scanner struct {
 	inBackground func(work func())
 	// trustsWritten also takes the extended attributes of files from written, so that no file is opened.
 	trustsWritten bool
-	// capture, if it is not nil, gets each file instead of the hashers. It must close the file.
-	capture func(f *os.File, e folder.Entry) error
+	// capture, if it is not nil, gets each file instead of the hashers.
+	capture captureFunc
+	// copySettled, if it is not nil, gets each newly settled file instead of the hashers. It must close the file.
+	copySettled func(f *os.File, e folder.Entry) (spooledFile, error)
 	// trial, if it is not nil, gets each file that is not settled, and can end the scan.
 	trial *pauseTrial
 	// unsettledBytes is the size of the files that are not settled. hasNewSettled is set if settled has a file that earlier
 	// lacks.
 	unsettledBytes int64
 	hasNewSettled  bool
+	// youngBlocks, for copySettled, counts the blocks of the files that lack only age to be settled, and at least one for each.
+	youngBlocks int
 
 	ctx     context.Context
 	entries []folder.Entry
@@ -279,16 +288,30 @@ func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error
 	if s.capture != nil {
 		return s.capture(f, e)
 	}
-	if s.settled != nil && now-st.Ctim.Nano() >= int64(s.settleTime) && hasNoWriter(f) {
-		s.settled[inodeOf(st)] = settledFile{ctime: st.Ctim, entry: e}
-		s.hasNewSettled = true
-	} else {
-		s.unsettledBytes += e.Size
-		if err := s.trial.addFile(f, e.Size); err != nil {
-			return errors.Join(err, f.Close())
-		}
+	isYoung := now-st.Ctim.Nano() < int64(s.settleTime)
+	if s.settled != nil && !isYoung && hasNoWriter(f) {
+		return s.addSettledFile(f, e, st)
+	}
+	if s.copySettled != nil && isYoung && hasNoWriter(f) {
+		s.youngBlocks += max(1, len(e.Blocks))
+	}
+	s.unsettledBytes += e.Size
+	if err := s.trial.addFile(f, e.Size); err != nil {
+		return errors.Join(err, f.Close())
 	}
 	s.queueChunks(&hashedFile{File: f, entry: e, ctime: st.Ctim})
+	return nil
+}
+
+// addSettledFile reads a file that has settled since the previous scan, and closes it.
+func (s *scanner) addSettledFile(f *os.File, e folder.Entry, st *unix.Stat_t) (err error) {
+	settled := settledFile{ctime: st.Ctim, entry: e}
+	if s.copySettled == nil {
+		s.queueChunks(&hashedFile{File: f, entry: e, ctime: st.Ctim})
+	} else if settled.spooled, err = s.copySettled(f, e); err != nil {
+		return err
+	}
+	s.settled[inodeOf(st)], s.hasNewSettled = settled, true
 	return nil
 }
 

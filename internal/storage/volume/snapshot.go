@@ -142,13 +142,19 @@ func (m *Manager) takeSnapshot(ctx context.Context, t plan.Transfer) (s *snapsho
 			}
 		}
 	}
-	for range maxSnapshotAttempts {
-		if s, err = m.captureVolumes(ctx, t, earlier); !errors.Is(err, errInterrupted) {
-			break
-		}
-	}
+	s, err = m.captureWithRetries(ctx, t, earlier, nil)
 	if err == nil {
 		err = s.hashCopies(ctx, m.cfg.InBackground)
+	}
+	return s, err
+}
+
+// captureWithRetries calls captureVolumes until no start or stop interrupts the freeze.
+func (m *Manager) captureWithRetries(ctx context.Context, t plan.Transfer, earlier map[string]*scanResult, fromDevice captureFunc) (s *snapshot, err error) {
+	for range maxSnapshotAttempts {
+		if s, err = m.captureVolumes(ctx, t, earlier, fromDevice); !errors.Is(err, errInterrupted) {
+			break
+		}
 	}
 	return s, err
 }
