@@ -1,15 +1,18 @@
 package proxy
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
-	"io"
 	"io/fs"
 	"maps"
+	"math"
 	"os"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/selfware/selfware/internal/base/bulkio"
 )
 
 // This file erases the requests of named instances from the request log (P45). First each relay of the node stops logging
@@ -48,6 +51,9 @@ func (l *requestLog) rememberErasure(e Erasure, now time.Time) {
 
 // EraseRequests overwrites the lines that an erasure covers, in a request log and in its earlier file.
 func EraseRequests(logFile string, e Erasure) error {
+	if len(e) == 0 {
+		return nil
+	}
 	// In this order, a rotation cannot hide a file.
 	return errors.Join(e.blankLinesIn(logFile), e.blankLinesIn(logFile+earlierSuffix))
 }
@@ -61,31 +67,60 @@ func (e Erasure) blankLinesIn(name string) error {
 		return err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(f)
-	if err != nil {
-		return err
-	}
-	var offset int64
-	for line := range bytes.Lines(text) {
-		content, isComplete := bytes.CutSuffix(line, []byte("\n")) // a relay may still be writing the last line
-		if isComplete && e.coversLine(string(content)) {
-			if _, err := f.WriteAt(bytes.Repeat([]byte(" "), len(content)), offset); err != nil {
-				return err
-			}
+	lines, marker := bufio.NewScanner(f), e.commonMarker()
+	lines.Buffer(make([]byte, bulkio.BufferSize), math.MaxInt)
+	lines.Split(splitCompleteLines)
+	for offset := int64(0); lines.Scan(); offset += int64(len(lines.Bytes())) + 1 {
+		if !e.coversLine(lines.Bytes(), marker) {
+			continue
 		}
-		offset += int64(len(line))
+		if _, err := f.WriteAt(bytes.Repeat(space, len(lines.Bytes())), offset); err != nil {
+			return err
+		}
 	}
-	return f.Sync()
+	return errors.Join(lines.Err(), f.Sync())
 }
 
-// coversLine looks for the instance in all fields, because a full disk may have joined two lines. Such a line has no epoch.
-func (e Erasure) coversLine(line string) bool {
-	var before, epoch uint64
-	for field := range strings.FieldsSeq(line) {
-		before = max(before, e[field])
+var space = []byte(" ")
+
+// splitCompleteLines is a bufio.SplitFunc that leaves out a last line without a newline, which a relay may still be writing.
+func splitCompleteLines(data []byte, _ bool) (advance int, line []byte, err error) {
+	if end := bytes.IndexByte(data, '\n'); end >= 0 {
+		return end + 1, data[:end], nil
 	}
-	if strings.Count(line, " ") == logFields-1 {
-		epoch, _ = strconv.ParseUint(line[strings.LastIndexByte(line, ' ')+1:], 10, 64) // 0 if it is damaged
+	return 0, nil, nil
+}
+
+// commonMarker returns a space, followed by the longest prefix that all paths share. To search for it is much faster than to
+// look up each field of a line.
+func (e Erasure) commonMarker() []byte {
+	var marker []byte
+	for path := range e { // order-free: the result is the same
+		if marker == nil {
+			marker = []byte(" " + path)
+		}
+		for !strings.HasPrefix(path, string(marker[1:])) {
+			marker = marker[:len(marker)-1]
+		}
+	}
+	return marker
+}
+
+// coversLine looks for the instance in all fields that begin with marker, because a full disk may have joined two lines. Such a
+// line has no epoch.
+func (e Erasure) coversLine(line, marker []byte) bool {
+	var before, epoch uint64
+	for rest := line; len(rest) > 0; {
+		field, _, _ := bytes.Cut(rest, space)
+		before = max(before, e[string(field)])
+		next := bytes.Index(rest, marker)
+		if next < 0 {
+			break
+		}
+		rest = rest[next+1:]
+	}
+	if before > 0 && bytes.Count(line, space) == logFields-1 {
+		epoch, _ = strconv.ParseUint(string(line[bytes.LastIndexByte(line, ' ')+1:]), 10, 64) // 0 if it is damaged
 	}
 	return epoch < before
 }

@@ -3,6 +3,7 @@ package proxy
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -46,6 +47,27 @@ func TestErasureTakesOnlyTheRequestsOfItsInstance(t *testing.T) {
 	for _, name := range []string{s.log.file, s.log.file + earlierSuffix} {
 		if text, err := os.ReadFile(name); err != nil || strings.Contains(string(text), "secret") {
 			t.Errorf("P45: %s has erased requests (%v):\n%s", name, err, text)
+		}
+	}
+}
+
+func TestErasureAllocatesNothingForOtherLines(t *testing.T) {
+	const lines = 5000
+	const other = "2020-01-01T00:00:00Z 10.0.0.1 GET bolt.saas.test /shop/t/acme shop/t/bolt 200 1 1 5\n"
+	file := filepath.Join(t.TempDir(), "requests.log")
+	long := strings.Repeat("x", 1<<20) + " shop/t/acme 200"
+	const unfinished = "2020-01-01T00:00:00Z 10.0.0.1 GET acme.saas.test / shop/t/acme 2"
+	for _, erasure := range []Erasure{{"shop/t/acme": 9}, {"shop/t/acme": 9, "blog/t/acme": 9}} {
+		if err := os.WriteFile(file, []byte(strings.Repeat(other, lines)+long+"\n"+unfinished), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var err error
+		if allocations := testing.AllocsPerRun(1, func() { err = EraseRequests(file, erasure) }); err != nil || allocations > lines/10 {
+			t.Errorf("%v: %.0f allocations for %d lines (%v)", erasure, allocations, lines, err)
+		}
+		want := strings.Repeat(other, lines) + strings.Repeat(" ", len(long)) + "\n" + unfinished
+		if got, err := os.ReadFile(file); err != nil || string(got) != want {
+			t.Errorf("P45: %v must blank only the long line (%v)", erasure, err)
 		}
 	}
 }
