@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -82,6 +83,7 @@ func formatShortIDs(ids []string) string {
 // markErasedVolumes keeps the backups complete that lose only some of their volumes. It names those volumes in tags of one of
 // the remaining snapshots. all is sorted as listAll sorts it.
 func (c Client) markErasedVolumes(ctx context.Context, all []Snapshot, isErased func(Snapshot) bool) error {
+	idsByFlags := make(map[string][]string) // each run of restic takes about a second, and most backups need the same tags
 	for _, backup := range groupByBackup(all) {
 		staying := slices.DeleteFunc(slices.Clone(backup), isErased)
 		if len(staying) == 0 {
@@ -94,12 +96,16 @@ func (c Client) markErasedVolumes(ctx context.Context, all []Snapshot, isErased 
 				tags = append(tags, "--add="+erasedTag+volume)
 			}
 		}
-		if len(tags) == 0 {
-			continue
+		if flags := strings.Join(tags, " "); flags != "" {
+			idsByFlags[flags] = append(idsByFlags[flags], staying[0].ID)
 		}
-		retag := call{args: slices.Concat([]string{"tag", "--quiet"}, tags, []string{staying[0].ID}), patience: upkeepPatience, hopeless: failedRemovalText}
-		if err := c.runWhenUnlocked(ctx, retag); err != nil {
-			return err
+	}
+	for _, flags := range slices.Sorted(maps.Keys(idsByFlags)) {
+		for ids := range slices.Chunk(idsByFlags[flags], maxSnapshotArguments) {
+			retag := call{args: slices.Concat([]string{"tag", "--quiet"}, strings.Fields(flags), ids), patience: upkeepPatience, hopeless: failedRemovalText}
+			if err := c.runWhenUnlocked(ctx, retag); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

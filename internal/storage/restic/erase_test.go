@@ -2,12 +2,15 @@ package restic
 
 import (
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/internal/wire/plan"
+	"github.com/selfware/selfware/tree"
 )
 
 func TestErasureCoversOnlyEarlierVolumesOfItsCluster(t *testing.T) {
@@ -61,5 +64,34 @@ func TestErasureNeedsTheRepositoryThatHadTheBackups(t *testing.T) {
 	c = newClient(t, filepath.Join(t.TempDir(), "unmounted", "repo"))
 	if _, err := c.Erase(t.Context(), "shop", everything); err == nil {
 		t.Error("a disk that is not mounted counts as erased")
+	}
+}
+
+func TestErasureMarksAllBackupsInOneRun(t *testing.T) {
+	var listed []listedSnapshot
+	var staying []string
+	for backup := range 30 {
+		for _, name := range []string{"acme", "bolt"} {
+			s := Snapshot{Volume: "shop/data/" + name, Identity: "c-7", Backup: fmt.Sprint("c-", backup), Volumes: 2, At: tree.WallTime(backup + 1)}
+			listed = append(listed, listedSnapshot{ID: fmt.Sprintf("%064x", len(listed)), Tags: strings.Split(s.tags(), ",")})
+		}
+		staying = append(staying, listed[len(listed)-1].ID)
+	}
+	list, err := json.Marshal(listed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	calls := filepath.Join(t.TempDir(), "calls")
+	installFakeProgram(t, "restic", fmt.Sprintf(`case " $* " in
+		*" cat "*) echo '{"id": "%s"}';;
+		*" snapshots "*) echo '%s';;
+		*" tag "*) echo "$*" >>'%s';;
+	esac`, strings.Repeat("a", 64), list, calls))
+	if _, err := (Client{Address: "/repo"}).Erase(t.Context(), "shop", func(s Snapshot) bool { return s.Volume == "shop/data/acme" }); err != nil {
+		t.Fatal(err)
+	}
+	want := " --add=erased=shop/data/acme " + strings.Join(staying, " ") + "\n"
+	if got, err := os.ReadFile(calls); err != nil || strings.Count(string(got), "\n") != 1 || !strings.HasSuffix(string(got), want) {
+		t.Errorf("restic tag ran %d times (%v), want once with:%s", strings.Count(string(got), "\n"), err, want)
 	}
 }
