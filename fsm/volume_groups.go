@@ -202,7 +202,7 @@ func (s *state) findHomeOfGroup(g *VolumeGroup, path string) (home Volume, waits
 func (s *state) checkLinkedVolumes(spec *tree.Spec) error {
 	linked := linkVolumes(appendSharedLists(nil, spec.Name, spec.Children, s.volumeLimit()))
 	firstInUse := make(map[string]Volume) // by the first name of each group
-	for _, volume := range s.volumes.Volumes {
+	for _, volume := range (View{s: s}).VolumeRecordsOf(spec.Name) {
 		names := linked[volume.Name]
 		if names == nil || s.nodes[volume.Home] == nil {
 			continue

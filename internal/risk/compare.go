@@ -23,9 +23,18 @@ type Comparison struct {
 }
 
 // HasVolume reports whether the tree's volume of this name exists, for any instance.
-func (c Comparison) HasVolume(name string) bool {
-	prefix := c.Next.Name + "/" + name + "/"
-	return slices.ContainsFunc(c.Volumes, func(fullName string) bool { return strings.HasPrefix(fullName+"/", prefix) })
+func (c Comparison) HasVolume(name string) bool { return c.indexVolumes()[name] }
+
+// indexVolumes returns the names that the tree's file has for its existing volumes, such as cache for shop/cache/2.
+func (c Comparison) indexVolumes() map[string]bool {
+	exists, prefix := make(map[string]bool), c.Next.Name+"/"
+	for _, fullName := range c.Volumes {
+		if rest, isOfTree := strings.CutPrefix(fullName, prefix); isOfTree {
+			name, _, _ := strings.Cut(rest, "/")
+			exists[name] = true
+		}
+	}
+	return exists
 }
 
 // Compare returns what Next takes away from Running, or opens. The list is empty for an everyday deploy.
@@ -75,6 +84,8 @@ type comparer struct {
 	isAmbiguous map[string]bool
 	// before and after have the workers of Running and Next, by the result of nameWorker.
 	before, after map[string]*tree.ChildSpec
+	// volumeExists is the result of indexVolumes.
+	volumeExists map[string]bool
 	// hasURL is set if either revision has a URL.
 	hasURL bool
 	// renamed has the name in Running of each worker that has another name in Next.
@@ -83,7 +94,7 @@ type comparer struct {
 }
 
 func newComparer(c Comparison, advice Advisor) *comparer {
-	l := &comparer{Comparison: c, advice: advice, isAmbiguous: make(map[string]bool)}
+	l := &comparer{Comparison: c, advice: advice, isAmbiguous: make(map[string]bool), volumeExists: c.indexVolumes()}
 	for _, t := range []tree.Spec{c.Running, c.Next} {
 		isSeen := make(map[string]bool)
 		eachWorker(t.Name, t.Children, func(_ string, w *tree.ChildSpec) {

@@ -23,14 +23,14 @@ func (l *comparer) addLostCopies(names []string) {
 	before, after := l.Running.BackupsByVolume(), l.Next.BackupsByVolume()
 	volumes := slices.Sorted(maps.Keys(before))
 	for _, volume := range slices.Sorted(maps.Keys(after)) {
-		if now := after[volume]; now != nil && (before[volume] == nil || before[volume].To == "") && l.HasVolume(volume) {
+		if now := after[volume]; now != nil && (before[volume] == nil || before[volume].To == "") && l.volumeExists[volume] {
 			l.addShortKeep(volume, now)
 		}
 	}
 	for _, name := range names {
 		old := l.before[name]
 		for _, v := range old.Program.Volumes {
-			if old.Program.Mirror != 0 && !isMirrored[v.Name] && l.HasVolume(v.Name) {
+			if old.Program.Mirror != 0 && !isMirrored[v.Name] && l.volumeExists[v.Name] {
 				l.risks.AddHarmful(MirrorLost, "the volume "+v.Name+" loses its mirror",
 					l.adviseProtecting(name, v.Name, fmt.Sprintf("mirror: %dMiB", old.Program.Mirror>>20)))
 			}
@@ -39,7 +39,7 @@ func (l *comparer) addLostCopies(names []string) {
 			continue
 		}
 		for _, volume := range volumes {
-			if before[volume] == old.Backup && l.HasVolume(volume) {
+			if before[volume] == old.Backup && l.volumeExists[volume] {
 				l.addLostBackup(name, volume, old.Backup, after[volume])
 			}
 		}

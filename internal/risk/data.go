@@ -111,7 +111,7 @@ func (l *comparer) addFilledPaths(name string) {
 }
 
 func (l *comparer) mayHaveData(p place) bool {
-	return p.path != "" && (p.volume == "" || l.HasVolume(p.volume))
+	return p.path != "" && (p.volume == "" || l.volumeExists[p.volume])
 }
 
 // addLostVolumes is addUnreachableData for a worker that has no image, in one revision or in both.
@@ -120,7 +120,7 @@ func (l *comparer) addLostVolumes(name string, old, now *tree.Program) {
 		i := slices.IndexFunc(now.Volumes, func(other tree.Volume) bool { return other.Name == v.Name })
 		isInFiles := v.Path != "" && old.Container == nil && now.Container == nil
 		switch {
-		case !l.HasVolume(v.Name):
+		case !l.volumeExists[v.Name]:
 		case i < 0:
 			l.risks.AddHarmful(DataUnreachable, name+" no longer has the volume "+v.Name+", so it cannot read that data",
 				"keep `"+v.Name+"` in the volumes of "+name)
@@ -164,7 +164,7 @@ func (l *comparer) isCoveredAlready(p place) bool {
 // worker and its volume. A first deploy answers for all volumes under the tree's name, because they were restored or imported.
 func (l *comparer) addUnusedVolumes() {
 	used, usedBefore := listVolumes(l.after), listVolumes(l.before)
-	created := slices.DeleteFunc(slices.Clone(used), func(name string) bool { return l.HasVolume(name) || slices.Contains(usedBefore, name) })
+	created := slices.DeleteFunc(slices.Clone(used), func(name string) bool { return l.volumeExists[name] || slices.Contains(usedBefore, name) })
 	if len(created) == 0 {
 		return
 	}
@@ -188,7 +188,7 @@ func (l *comparer) addUnusedVolumes() {
 func (l *comparer) addChangedVolumeNames() {
 	for _, volume := range listVolumes(l.after) {
 		old, now := l.Running.VolumeNames[volume], l.Next.VolumeNames[volume]
-		if old != "" && now != "" && old != now && l.HasVolume(volume) {
+		if old != "" && now != "" && old != now && l.volumeExists[volume] {
 			l.risks.AddHarmful(VolumeName, fmt.Sprintf("the volume %s gets the name %q, but keeps the data of %q", volume, textutil.Shorten(now, 100), textutil.Shorten(old, 100)),
 				"restore its previous `name`; for other data, give the volume another key than "+volume+", and fill it with `selfware-node volumes import VOLUME FILE`")
 		}
@@ -211,14 +211,14 @@ func (l *comparer) addSplitVolumes(name string) {
 	now := l.after[name]
 	for _, v := range now.Program.Volumes {
 		old := l.runningWorker(name)
-		if old == nil && l.HasVolume(v.Name) {
+		if old == nil && l.volumeExists[v.Name] {
 			old = l.findOnlyUser(v.Name) // the volume may come from a worker that stays
 		}
 		switch before, after := countVolumes(old, v.Name), countVolumes(now, v.Name); {
-		case before > 0 && now.IsNamedPool() && !old.IsNamedPool() && !v.Shared && l.HasVolume(v.Name):
+		case before > 0 && now.IsNamedPool() && !old.IsNamedPool() && !v.Shared && l.volumeExists[v.Name]:
 			l.risks.AddHarmful(VolumeSplit, fmt.Sprintf("each name in %s gets an empty volume of its own, and none has the data of the volume %s", name, v.Name),
 				"keep "+name+" as it is, and give the named pool another id and another volume")
-		case before == after || before == 0 || !l.HasVolume(v.Name):
+		case before == after || before == 0 || !l.volumeExists[v.Name]:
 		case before == 1:
 			l.risks.AddHarmful(VolumeSplit, fmt.Sprintf("each replica of %s gets a volume of its own, and only the first has the data of the volume %s",
 				name, v.Name), l.advice.AdviseOneVolume(name, now.Program, v))

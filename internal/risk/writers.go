@@ -18,7 +18,7 @@ func (l *comparer) addSeveralWriters(name string) {
 			continue
 		}
 		add := l.risks.AddMild
-		if l.HasVolume(v.Name) {
+		if l.volumeExists[v.Name] {
 			add = l.risks.AddHarmful
 		}
 		add(SeveralWriters, "several processes of "+name+" begin to share the writable volume "+v.Name+", which is fine for uploads, "+
@@ -46,7 +46,7 @@ func (l *comparer) addChangedWriter(name string) {
 		return
 	}
 	for _, v := range now.Program.Volumes {
-		if writesToShared(old, v.Name) && writesToShared(now, v.Name) && l.HasVolume(v.Name) {
+		if writesToShared(old, v.Name) && writesToShared(now, v.Name) && l.volumeExists[v.Name] {
 			l.risks.AddUserChange(now.ID, v.Name, now.Program.User, fmt.Sprintf("%s writes to the shared volume %s, and its user changes to %s, "+
 				"which can lock it or other writers out of their files there", name, v.Name, now.Program.User), "keep its user")
 		}

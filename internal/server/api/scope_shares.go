@@ -231,7 +231,7 @@ func holdingsOf(v fsm.View, name string) fields.Holdings {
 		}
 	}
 	volumes := v.VolumeRecords()
-	has.Existing = fields.ExistingVolumes{Count: v.CountVolumesOf(name), Has: func(name string) bool {
+	has.Existing = fields.ExistingVolumes{Count: len(v.VolumeRecordsOf(name)), Has: func(name string) bool {
 		_, exists := slices.BinarySearchFunc(volumes, name, func(v *fsm.Volume, name string) int { return strings.Compare(v.Name, name) })
 		return exists
 	}}

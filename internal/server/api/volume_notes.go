@@ -34,14 +34,34 @@ func nameWithNoun(noun string, names []string) string {
 	return "the " + noun + "s " + textutil.AndList(names)
 }
 
-// volumesOfTrees returns the names of the volumes that belong to one of the trees.
+// volumesOfTrees returns the names of the volumes that belong to one of the trees, sorted.
 func volumesOfTrees(v fsm.View, trees ...string) (names []string) {
-	for _, volume := range v.Volumes() {
-		if slices.Contains(trees, tree.TreeName(volume.Name)) {
+	for _, name := range trees {
+		for _, volume := range v.VolumeRecordsOf(name) {
 			names = append(names, volume.Name)
 		}
 	}
-	return names
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// listVolumeUsersAt returns the paths of the workers with volumes at and below a path, sorted.
+func listVolumeUsersAt(v fsm.View, top string) (users []string) {
+	t := v.Tree(tree.TreeName(top))
+	if t == nil {
+		return nil
+	}
+	child, found := t.Find(top)
+	if !found {
+		return nil
+	}
+	for c := range child.All() {
+		if v.VolumesByPath()[c.Path()] != nil {
+			users = append(users, c.Path())
+		}
+	}
+	slices.Sort(users)
+	return users
 }
 
 // describeKeptData returns a clause that says that the data of unused volumes stays, or "" if there are none.
@@ -109,7 +129,7 @@ func (s *Server) scaleNote(scale apitype.Scale) string {
 			}
 		}
 		var left []string
-		for _, user := range sortedKeys(v.VolumesByPath()) {
+		for _, user := range listVolumeUsersAt(v, scale.Path) {
 			number, err := strconv.Atoi(path.Base(user))
 			if err == nil && path.Dir(user) == scale.Path && number > scale.Size {
 				left = append(left, v.VolumesByPath()[user]...)
@@ -146,9 +166,8 @@ func (s *Server) predictVolumeMove(ask apitype.Ask) (m volumeMove) {
 	to := s.nodeID(ask.To)
 	s.cluster.Machine().View(func(v fsm.View) {
 		seen := make(map[*fsm.VolumeGroup]bool)
-		for _, user := range sortedKeys(v.VolumesByPath()) {
-			c, found := v.Tree(tree.TreeName(user)).Find(user)
-			if !found || c.PerNode() || !strings.HasPrefix(user+"/", ask.Path+"/") {
+		for _, user := range listVolumeUsersAt(v, ask.Path) {
+			if c, _ := v.Tree(tree.TreeName(user)).Find(user); c.PerNode() {
 				continue
 			}
 			names, g := v.VolumesByPath()[user], v.VolumeGroupOf(user)
@@ -218,7 +237,9 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	wanted := findWantedVolumes(v, next, nil)
 	existing := volumesOfTrees(v, next.Name)
 	var created, undeclared, dropped []string
+	isNamed, hasData := make(map[string]bool), make(map[string]bool) // by full name, and by declared name
 	for _, name := range wanted.names {
+		isNamed[name] = true
 		if _, coming := v.TransferOf(name); !coming && !volumeExists(v, name) {
 			created = append(created, name)
 		}
@@ -229,10 +250,11 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 		}
 	}
 	for _, name := range existing {
+		hasData[declaredName(name)] = true
 		if !wanted.declared[declaredName(name)] {
 			undeclared = append(undeclared, name)
 		}
-		isWanted := slices.Contains(wanted.names, name) || slices.Contains(wanted.eachNode, declaredName(name)) && isPerNode(v, name)
+		isWanted := isNamed[name] || slices.Contains(wanted.eachNode, declaredName(name)) && isPerNode(v, name)
 		if !isWanted && len(v.VolumeUsers(name)) > 0 {
 			dropped = append(dropped, name)
 		}
@@ -240,9 +262,7 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	if len(created) > 0 {
 		notes = append(notes, nameVolumes(created)+" will be created empty")
 	}
-	hasNewName := slices.ContainsFunc(created, func(name string) bool {
-		return !slices.ContainsFunc(existing, func(old string) bool { return declaredName(old) == declaredName(name) })
-	})
+	hasNewName := slices.ContainsFunc(created, func(name string) bool { return !hasData[declaredName(name)] })
 	switch {
 	case hasNewName && len(undeclared) > 0:
 		notes = append(notes, "warning: no child will use "+nameVolumes(undeclared)+", whose data is kept; if a name under `volumes` is mistyped, correct it")
