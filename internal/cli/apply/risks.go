@@ -33,6 +33,8 @@ type riskReview struct {
 	accepted []tree.Spec
 	// tag is the tag that the tree must still have when the deploy is submitted, or "" for any.
 	tag string
+	// volumeNames has the names of the cluster's volumes, by tree. It is nil until a review needs them.
+	volumeNames map[string][]string
 }
 
 // askAbout prepares the review of an apply. names has the tree of each file.
@@ -130,20 +132,27 @@ func (d *composeDeploy) fetchOtherProjects() (others []composedeploy.OtherProjec
 	return others, nil
 }
 
-// fetchVolumeNames returns the full names of the cluster's volumes, unless none of the trees has a volume.
-func (r *riskReview) fetchVolumeNames(trees ...tree.Spec) (names []string, _ error) {
+// fetchVolumeNames returns the full names of a tree's volumes, unless neither revision has a volume. The trees of one review
+// share one request.
+func (r *riskReview) fetchVolumeNames(running, next tree.Spec) ([]string, error) {
 	hasVolumes := false
-	for _, t := range trees {
+	for _, t := range []tree.Spec{running, next} {
 		t.EachProgram(func(_ string, p *tree.Program) { hasVolumes = hasVolumes || len(p.Volumes) > 0 })
 	}
 	if !hasVolumes {
 		return nil, nil
 	}
-	volumes, err := r.cl.Volumes(r.c.Context)
-	for _, v := range volumes {
-		names = append(names, v.Name)
+	if r.volumeNames == nil {
+		volumes, err := r.cl.Volumes(r.c.Context)
+		if err != nil {
+			return nil, err
+		}
+		r.volumeNames = make(map[string][]string)
+		for _, v := range volumes {
+			r.volumeNames[tree.TreeName(v.Name)] = append(r.volumeNames[tree.TreeName(v.Name)], v.Name)
+		}
 	}
-	return names, err
+	return r.volumeNames[next.Name], nil
 }
 
 // chooseShownRisks leaves out the mild risks of a tree file, unless --safe refuses them. Its plan shows those changes.
@@ -174,6 +183,7 @@ func (r *riskReview) approveDeploy(deploy *upload.Deploy) (tag string, err error
 	if len(plans) == 1 && r.isStrict() {
 		r.tag = plans[0].Tag
 	}
+	r.volumeNames = nil // they may have changed with the trees
 	var all risk.List
 	for i := range next {
 		risks, err := r.listRisks(deploy, running[i], next[i], plans[i])
