@@ -1,8 +1,8 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/supervisor/core"
@@ -81,24 +81,27 @@ func (s *state) checkBatchConditions(batch []Command) (specsByName, error) {
 	return next, nil
 }
 
-// Refusal returns the error that applying spec would get, whoever asks for it, or nil. others holds the
-// specs that are applied together with spec, by tree name.
-func (v View) Refusal(spec *tree.Spec, others map[string]*tree.Spec) error {
-	one := []Command{{Type: TypeApplyTree, Tree: spec}}
-	if err := v.s.checkNeeds(&one[0]); err != nil {
-		return err
+// Refusals returns the error that each spec would get if all were applied together, whoever asks for that. An error is nil if
+// nothing is wrong with its spec.
+func (v View) Refusals(specs ...*tree.Spec) []error {
+	check := &specCheck{s: v.s, next: make(specsByName, len(specs))}
+	for _, spec := range specs {
+		check.next[spec.Name] = spec
 	}
-	next := specsByName{spec.Name: spec}
-	maps.Copy(next, others)
-	return v.s.checkBatchSpecs(one, next)
+	errs, ofAll := make([]error, len(specs)), check.checkTotals()
+	for i, spec := range specs {
+		errs[i] = cmp.Or(v.s.checkNeeds(&Command{Type: TypeApplyTree, Tree: spec}), ofAll)
+		if errs[i] == nil {
+			errs[i] = check.checkBatchPart(spec, len(v.s.trees))
+		}
+	}
+	return errs
 }
 
 // checkBatchSpecs returns an error unless all specs of the batch can be applied together.
 func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
-	if err := s.checkChildLimit(next); err != nil {
-		return err
-	}
-	if err := s.checkVolumesOfSpecs(next); err != nil {
+	check := &specCheck{s: s, next: next}
+	if err := check.checkTotals(); err != nil {
 		return err
 	}
 	trees := len(s.trees)
@@ -107,32 +110,61 @@ func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
 		if spec == nil {
 			continue
 		}
-		if err := s.checkNoCycle(spec, next); err != nil {
+		if err := check.checkBatchPart(spec, trees); err != nil {
 			return err
 		}
-		if err := s.checkPortsFree(spec, next); err != nil {
-			return err
+		if s.trees[spec.Name] == nil {
+			trees++
 		}
-		if err := s.checkSites(spec, next); err != nil {
-			return err
-		}
-		if err := s.checkSecretsExist(spec); err != nil {
-			return err
-		}
-		t := s.trees[spec.Name]
-		if t != nil {
-			if err := t.CanEdit(tree.Edit{Spec: *spec, Members: s.membersFor(spec)}); err != nil {
-				return err
-			}
-			continue
-		}
-		trees++
-		if trees > MaxTrees {
-			return refusalError("cluster.trees", numberText(MaxTrees))
-		}
-		if _, err := core.NewTreeOn(*spec, s.membersFor(spec)); err != nil {
-			return refusalError("spec", message.Of(err))
-		}
+	}
+	return nil
+}
+
+// specCheck checks the specs of one command against the rest of the cluster. The state must not change while it is in use.
+type specCheck struct {
+	s    *state
+	next specsByName
+	// ports and routes are nil until a spec needs them.
+	ports  *portTable
+	routes *routeTable
+}
+
+// checkTotals refuses specs that together have too many children or volumes, or whose volumes cannot be provided.
+func (c *specCheck) checkTotals() error {
+	if err := c.s.checkChildLimit(c.next); err != nil {
+		return err
+	}
+	return c.s.checkVolumesOfSpecs(c.next)
+}
+
+// checkAgainstCluster refuses a spec that conflicts with other trees, or names a secret that does not exist.
+func (c *specCheck) checkAgainstCluster(spec *tree.Spec) error {
+	if err := c.s.checkNoCycle(spec, c.next); err != nil {
+		return err
+	}
+	if err := c.checkPortsFree(spec); err != nil {
+		return err
+	}
+	if err := c.checkSites(spec); err != nil {
+		return err
+	}
+	return c.s.checkSecretsExist(spec)
+}
+
+// checkBatchPart is checkAgainstCluster, and also makes sure that the tree can be edited or created. trees is the number of
+// trees that exist by then.
+func (c *specCheck) checkBatchPart(spec *tree.Spec, trees int) error {
+	if err := c.checkAgainstCluster(spec); err != nil {
+		return err
+	}
+	if t := c.s.trees[spec.Name]; t != nil {
+		return t.CanEdit(tree.Edit{Spec: *spec, Members: c.s.membersFor(spec)})
+	}
+	if trees >= MaxTrees {
+		return refusalError("cluster.trees", numberText(MaxTrees))
+	}
+	if _, err := core.NewTreeOn(*spec, c.s.membersFor(spec)); err != nil {
+		return refusalError("spec", message.Of(err))
 	}
 	return nil
 }

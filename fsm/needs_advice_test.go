@@ -13,7 +13,7 @@ func TestPredictedRefusalSaysHowToReachTheLevel(t *testing.T) {
 	h.must(initial("new", 1))
 	program := &tree.Program{Argv: []string{"a"}, EnvFile: "env", EitherEnvFormat: true}
 	h.m.View(func(v View) {
-		got := fmt.Sprint(v.Refusal(&tree.Spec{Name: "shop", Children: []tree.ChildSpec{{ID: "a", Program: program}}}, nil))
+		got := fmt.Sprint(v.Refusals(&tree.Spec{Name: "shop", Children: []tree.ChildSpec{{ID: "a", Program: program}}})[0])
 		if !strings.Contains(got, "needs level 8") || !strings.Contains(got, "`selfware-node upgrade --finish`, after which no node can go back") {
 			t.Errorf("the refusal is %s", got)
 		}

@@ -10,37 +10,102 @@ import (
 
 // This file handles ports. Everything about them is derived from the trees; nothing else is stored.
 
-// checkPortsFree refuses a spec that claims a port which has another owner. next holds the specs that
-// the same command applies to other trees, or is nil.
-func (s *state) checkPortsFree(spec *tree.Spec, next specsByName) error {
+// portTable has the addresses that the cluster has once a command is applied. It is built once for all specs of the command.
+type portTable struct {
+	// claims has the addresses of the trees that stay as they are, then those of the command's specs, and then those that a
+	// rollback would bring back. A refusal names the first of them that conflicts.
+	claims []portClaim
+	// byNumber has the indexes of the claims that use each port number.
+	byNumber map[int][]int
+	// total and byTree leave out the addresses that a rollback would bring back.
+	total  addressCount
+	byTree map[string]addressCount
+}
+
+type portClaim struct {
+	treeName string
+	address  *tree.Address
+}
+
+// addressCount has the number of addresses in tree files, and the number of addresses of named instances.
+type addressCount struct{ inFiles, named int }
+
+func (s *state) newPortTable(next specsByName) *portTable {
+	table := &portTable{byNumber: make(map[int][]int), byTree: make(map[string]addressCount)}
+	addAndCount := func(treeName string, addresses []tree.Address) {
+		table.addClaims(treeName, addresses)
+		count := addressCount{len(addresses), s.countNamedAddresses(addresses)}
+		table.byTree[treeName] = count
+		table.total.inFiles += count.inFiles
+		table.total.named += count.named
+	}
+	unchanged := slices.DeleteFunc(slices.Sorted(maps.Keys(s.trees)), func(name string) bool { return next[name] != nil })
+	for _, name := range unchanged {
+		addAndCount(name, s.trees[name].Addresses())
+	}
+	for _, name := range slices.Sorted(maps.Keys(next)) {
+		addAndCount(name, next[name].Addresses())
+	}
+	for _, name := range unchanged {
+		table.addClaims(name, s.trees[name].FormerAddresses())
+	}
+	return table
+}
+
+func (t *portTable) addClaims(treeName string, addresses []tree.Address) {
+	for i := range addresses {
+		for _, number := range portNumbersOf(&addresses[i]) {
+			if number != 0 {
+				t.byNumber[number] = append(t.byNumber[number], len(t.claims))
+			}
+		}
+		t.claims = append(t.claims, portClaim{treeName, &addresses[i]})
+	}
+}
+
+// portNumbersOf returns the numbers that an address claims. Those that it lacks are 0.
+func portNumbersOf(a *tree.Address) [3]int { return [...]int{a.At, a.Publish, a.Listen} }
+
+// findRivals returns the claims of other trees on the port numbers that the addresses of one tree use.
+func (t *portTable) findRivals(treeName string, own []tree.Address) tree.Numbers {
+	var indexes []int
+	isSeen := make(map[int]bool)
+	for i := range own {
+		for _, number := range portNumbersOf(&own[i]) {
+			if !isSeen[number] {
+				isSeen[number], indexes = true, append(indexes, t.byNumber[number]...)
+			}
+		}
+	}
+	slices.Sort(indexes)
+	rivals := make(tree.Numbers)
+	for _, i := range slices.Compact(indexes) {
+		if claim := t.claims[i]; claim.treeName != treeName {
+			rivals.Claim(claim.address)
+		}
+	}
+	return rivals
+}
+
+// checkPortsFree refuses a spec that claims a port which has another owner.
+func (c *specCheck) checkPortsFree(spec *tree.Spec) error {
 	own := spec.Addresses()
 	if len(own) == 0 {
 		return nil
 	}
-	var others, former []tree.Address
-	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
-		if name != spec.Name && next[name] == nil {
-			others = append(others, s.trees[name].Addresses()...)
-			former = append(former, s.trees[name].FormerAddresses()...)
-		}
+	if c.ports == nil {
+		c.ports = c.s.newPortTable(c.next)
 	}
-	for _, name := range slices.Sorted(maps.Keys(next)) {
-		if name != spec.Name {
-			others = append(others, next[name].Addresses()...)
-		}
-	}
-	if len(own)+len(others) > tree.MaxAddresses {
+	total, replaced := c.ports.total, c.ports.byTree[spec.Name]
+	if total.inFiles-replaced.inFiles+len(own) > tree.MaxAddresses {
 		return refusalError("cluster.addresses", numberText(tree.MaxAddresses))
 	}
-	if count := s.countNamedAddresses(own); count > 0 {
-		if err := checkNamedAddresses(count + s.countNamedAddresses(others)); err != nil {
+	if count := c.s.countNamedAddresses(own); count > 0 {
+		if err := checkNamedAddresses(total.named - replaced.named + count); err != nil {
 			return err
 		}
 	}
-	numbers := make(tree.Numbers)
-	for _, a := range append(others, former...) {
-		numbers.Claim(&a)
-	}
+	numbers := c.ports.findRivals(spec.Name, own)
 	for i := range own {
 		if number, owner := numbers.Claim(&own[i]); owner != nil {
 			return refusalError("port.owned", plainText(own[i].ID()), numberText(number), plainText(owner.ID()))

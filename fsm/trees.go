@@ -64,22 +64,11 @@ func (s *state) applyTree(c *Command) Result {
 // checkAndApplyEdit is like createOrEditTree, but first checks the spec against the rest of the cluster.
 func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 	spec := &edit.Spec
-	if err := s.checkChildLimit(specsByName{spec.Name: spec}); err != nil {
+	check := &specCheck{s: s, next: specsByName{spec.Name: spec}}
+	if err := check.checkTotals(); err != nil {
 		return Result{Err: err}
 	}
-	if err := s.checkVolumesOfSpecs(specsByName{spec.Name: spec}); err != nil {
-		return Result{Err: err}
-	}
-	if err := s.checkNoCycle(spec, nil); err != nil {
-		return Result{Err: err}
-	}
-	if err := s.checkPortsFree(spec, nil); err != nil {
-		return Result{Err: err}
-	}
-	if err := s.checkSites(spec, nil); err != nil {
-		return Result{Err: err}
-	}
-	if err := s.checkSecretsExist(spec); err != nil {
+	if err := check.checkAgainstCluster(spec); err != nil {
 		return Result{Err: err}
 	}
 	if err := (View{s: s}).CheckEncryptedExist(spec); err != nil {

@@ -112,16 +112,18 @@ func (s *Server) checkRisksOfCommand(ctx context.Context, cmd fsm.Command, found
 
 // findRefusal returns the error that the state machine would give to the applies and deletes in a command, or nil.
 func findRefusal(v fsm.View, cmd fsm.Command) (err error) {
-	parts, together := splitBatch(cmd), make(map[string]*tree.Spec)
+	parts := splitBatch(cmd)
+	var files []*tree.Spec
 	for _, part := range parts {
 		if part.Type == fsm.TypeApplyTree {
-			together[part.Tree.Name] = part.Tree
+			files = append(files, part.Tree)
 		}
 	}
+	refusals := v.Refusals(files...)
 	for _, part := range parts {
 		switch part.Type {
 		case fsm.TypeApplyTree:
-			err = cmp.Or(err, v.CheckTag(part.Tree.Name, part.If), v.Refusal(part.Tree, together))
+			err, refusals = cmp.Or(err, v.CheckTag(part.Tree.Name, part.If), refusals[0]), refusals[1:]
 		case fsm.TypeDeleteTree:
 			err = cmp.Or(err, v.CheckTag(part.Name, part.If))
 		}

@@ -252,15 +252,11 @@ const (
 	maxPortNotes = 10
 )
 
-// portNotes describes the effects of the ports in a file that has not been applied yet. others are the
-// trees that are applied with it.
-func (s *Server) portNotes(v fsm.View, next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
+// portNotes describes the effects of the ports in a file that has not been applied yet. addresses has the
+// addresses of all files of the request, by tree.
+func (s *Server) portNotes(v fsm.View, next *tree.Spec, addresses map[string][]tree.Address) (notes []string) {
 	note := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	own := next.Addresses()
-	addresses := map[string][]tree.Address{next.Name: own}
-	for name, other := range others {
-		addresses[name] = other.Addresses()
-	}
 	next.EachProgram(func(path string, p *tree.Program) {
 		for _, use := range p.Used() {
 			if all, applied := addresses[tree.TreeName(use)]; tree.FindAddress(all, use) == nil && (applied || v.Address(use) == nil) {
@@ -354,6 +350,9 @@ func findLostPorts(v fsm.View, next *tree.Spec, others map[string]*tree.Spec, ri
 		return nil
 	}
 	lost, after := make(map[string][]string), next.Addresses()
+	if slices.Equal(t.Addresses(), after) {
+		return nil
+	}
 	for _, name := range v.TreeNames() {
 		if name == next.Name {
 			continue

@@ -1,12 +1,9 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"runtime"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -14,11 +11,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/priority"
 	"github.com/selfware/selfware/internal/base/release"
-	"github.com/selfware/selfware/internal/decide"
-	"github.com/selfware/selfware/internal/risk"
-	"github.com/selfware/selfware/internal/server/revision"
-	"github.com/selfware/selfware/internal/syntax/envfile"
-	"github.com/selfware/selfware/internal/wire/applynote"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -134,100 +126,19 @@ func (s *Server) readTreeSpec(ctx context.Context, in Asked, name string) (old *
 	if err := s.ensureFresh(ctx, in); err != nil {
 		return nil, 0, err
 	}
-	s.machineFor(s.stateWithoutLeader(in)).View(func(v fsm.View) {
-		index = v.Index()
-		if t := v.Tree(name); t != nil {
-			sp := t.Spec()
-			old = &sp
-		}
-	})
+	old, index = s.findTreeSpec(in, name)
 	return old, index, nil
 }
 
-type planInput struct {
-	Asked
-	File
-}
-
-func (s *Server) planTree(ctx context.Context, in *planInput) (*answer[apitype.Plan], error) {
-	next, err := parseTreeFile("tree.yaml", in.RawBody)
-	if err != nil {
-		return nil, err
-	}
-	p, index, err := s.computePlan(ctx, in.Asked, &next, nil)
-	if err != nil {
-		return nil, err
-	}
-	return &answer[apitype.Plan]{index, p}, nil
-}
-
-// computePlan returns what applying a tree would change. others are the trees that are applied with it,
-// if any.
-func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, others map[string]*tree.Spec) (apitype.Plan, uint64, error) {
-	old, index, err := s.readTreeSpec(ctx, in, next.Name)
-	if err != nil {
-		return apitype.Plan{}, 0, err
-	}
-	valueNotes, err := s.hideValuesInPlan(ctx, next)
-	if err != nil {
-		return apitype.Plan{}, 0, err
-	}
-	s.adoptRules(next)
-	envfile.KeepFormats(next, old)
-	changes := spec.Diff(old, next)
-	if changes == nil {
-		changes = []spec.Change{}
-	}
-	var notes []applynote.Note
-	refusal := s.predictRefusal(requestInfoOf(ctx).rights.Tree, next, others)
-	if refusal != "" {
-		notes = applynote.WithCode(applynote.Refusal, "an apply will be refused: "+strings.TrimPrefix(refusal, "refused: "))
-	}
-	notes = slices.Concat(
-		notes,
-		applynote.WithCode(applynote.Encrypted, valueNotes...),
-		applynote.WithCode(applynote.Defaults, serviceRuleNotes(old)...),
-		applynote.WithCode(applynote.Change, spec.Reasons(changes)...),
-		applynote.WithCode(applynote.Scale, s.scaleNotes(next)...),
-		applynote.WithCode(applynote.Scale, s.namedPoolNotes(next)...),
-		applynote.WithCode(applynote.Labels, s.labelMismatchNotes(ctx, next.Name)...),
-		s.applyNotes(ctx, next, others),
-		exclusiveJobNotes(old, next, profileOrDefault(s.cfg.Self.Profile)),
-		applynote.WithCode(applynote.Schedule, scheduleNotes(next, changes, time.Now())...),
-		s.missingBackupNotes(*next),
-	)
-	tag := fsm.TagNone
-	if old != nil {
-		revision.SplitEncryptedEnv(changes, old, next)
-		tag = fsm.Tag(*old)
-	}
-	var lostPorts map[string][]string
-	var risks risk.List
-	s.cluster.Machine().View(func(v fsm.View) {
-		lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights)
-		risks = listRisksOfApply(v, risk.Comparison{Next: *next, LostPorts: lostPorts})
-	})
-	changes = s.addChangesOfKeptCode(changes, next)
-	return apitype.Plan{
-		Tree: next.Name, New: old == nil, Tag: tag, Changes: changes,
-		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts, Risks: risks,
-	}, index, nil
-}
-
-// predictRefusal returns the error that applying the tree would get, or "". The caller has rights for onlyTree.
-func (s *Server) predictRefusal(onlyTree string, next *tree.Spec, others map[string]*tree.Spec) (refusal string) {
-	if err := checkFilesResolved(next); err != nil {
-		return "refused: " + err.Error()
-	}
-	s.cluster.Machine().View(func(v fsm.View) {
-		if err := cmp.Or(v.Refusal(next, others), decide.CheckPlacement(v, next)); err != nil {
-			refusal = namesFor(v, onlyTree).replaceIDs(hideCycle(onlyTree, err).Error())
+// findTreeSpec is readTreeSpec for a request that has made sure that the state is fresh enough.
+func (s *Server) findTreeSpec(in Asked, name string) (old *tree.Spec, index uint64) {
+	s.machineFor(s.stateWithoutLeader(in)).View(func(v fsm.View) {
+		index = v.Index()
+		if t := v.Tree(name); t != nil {
+			old = new(t.Spec())
 		}
 	})
-	if err := s.checkCertificatesOf(next); err != nil && refusal == "" {
-		return "refused: " + err.Error()
-	}
-	return refusal
+	return old, index
 }
 
 // PathInput is the input of a read about one path.

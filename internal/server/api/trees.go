@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/metrics"
+	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/internal/decide"
 	"github.com/selfware/selfware/internal/treeinfo/wellknown"
@@ -36,7 +37,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 		return nil, err
 	}
 	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
-	notes := make([][]applynote.Note, len(trees))
+	notes, together := make([][]applynote.Note, len(trees)), s.newFileSet(trees)
 	for i := range trees {
 		if err := checkDatabasesRunOnce(trees[i]); err != nil {
 			return nil, err
@@ -54,7 +55,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 		}
 		cmd.Encrypted = append(cmd.Encrypted, encrypted...)
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeApplyTree, Tree: &trees[i]})
-		notes[i] = s.applyNotes(ctx, &trees[i], indexByName(trees))
+		notes[i] = s.applyNotes(ctx, &trees[i], together)
 	}
 	for _, name := range in.Body.Delete {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeDeleteTree, Name: name})
@@ -64,8 +65,13 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[api
 		return s.submitWithNote(ctx, in.Written, cmd, describeDeleted(in.Body.Delete), deleteNote)
 	}
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+		decisions := make(map[string][]tree.Decision)
+		for _, d := range r.Decisions {
+			decisions[tree.TreeName(d.Path)] = append(decisions[tree.TreeName(d.Path)], d)
+		}
 		var sentences []string
 		for i := range trees {
+			r.Decisions = decisions[trees[i].Name]
 			text, _ := s.describeApplied(trees[i].Name, in.Body.Message, r)
 			sentences = append(sentences, applynote.AppendToMessage(text, notes[i]))
 		}
@@ -124,36 +130,23 @@ func parseTreeFiles(files []string) ([]tree.Spec, error) {
 	return trees, nil
 }
 
-func indexByName(trees []tree.Spec) map[string]*tree.Spec {
-	named := make(map[string]*tree.Spec, len(trees))
-	for i := range trees {
-		named[trees[i].Name] = &trees[i]
-	}
-	return named
+// fileSet has the tree files of one request, and the tables that the notes about all of them share.
+type fileSet struct {
+	specs     map[string]*tree.Spec     // by tree
+	addresses map[string][]tree.Address // by tree
+	// routes has the routes that the cluster has before the request. It is nil unless one of the files has a URL.
+	routes []site.Route
 }
 
-type plansInput struct {
-	Asked
-	Body apitype.Changes
-}
-
-func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]apitype.Plan], error) {
-	if len(in.Body.Delete) > 0 {
-		return nil, badRequest("a plan is for files to apply, not for trees to delete")
-	}
-	trees, err := parseTreeFiles(in.Body.Apply)
-	if err != nil {
-		return nil, err
-	}
-	all := &answer[[]apitype.Plan]{Body: []apitype.Plan{}}
+func (s *Server) newFileSet(trees []tree.Spec) fileSet {
+	set := fileSet{specs: make(map[string]*tree.Spec, len(trees)), addresses: make(map[string][]tree.Address, len(trees))}
 	for i := range trees {
-		p, index, err := s.computePlan(ctx, in.Asked, &trees[i], indexByName(trees))
-		if err != nil {
-			return nil, err
-		}
-		all.Index, all.Body = index, append(all.Body, p)
+		set.specs[trees[i].Name], set.addresses[trees[i].Name] = &trees[i], trees[i].Addresses()
 	}
-	return all, nil
+	if slices.ContainsFunc(trees, func(file tree.Spec) bool { return len(file.Routes()) > 0 }) {
+		s.cluster.Machine().View(func(v fsm.View) { set.routes = v.Routes() })
+	}
+	return set
 }
 
 func (p *stateReader) awaitedPaths(tree string) []apitype.Awaited {
@@ -203,40 +196,21 @@ func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec)
 }
 
 // applyNotes describes the effects of the "after" list, the ports and the volumes in a file that has not been
-// applied yet. others are the trees that are applied with it, or nil if it is applied alone.
-func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, others map[string]*tree.Spec) (notes []applynote.Note) {
+// applied yet. together has all files of the request.
+func (s *Server) applyNotes(ctx context.Context, next *tree.Spec, together fileSet) (notes []applynote.Note) {
 	s.cluster.Machine().View(func(v fsm.View) {
 		notes = slices.Concat(
-			applynote.WithCode(applynote.After, missingAfterNotes(v, next.After, others)...),
-			applynote.WithCode(applynote.Ports, s.portNotes(v, next, others)...),
+			applynote.WithCode(applynote.After, missingAfterNotes(v, next.After, together.specs)...),
+			applynote.WithCode(applynote.Ports, s.portNotes(v, next, together.addresses)...),
 			applynote.WithCode(applynote.Ports, closedListenNotes(v, next)...),
 			applynote.WithCode(applynote.Networks, networkNotes(v, next)...),
 			level9RuleNotes(v, next),
 			plainPasswordNotes(v, next),
 			applynote.WithCode(applynote.Volumes, volumeNotes(v, next)...),
 			applynote.WithCode(applynote.KeptRun, keptRunNotes(v, next)...),
-			applynote.WithCode(applynote.Hosts, s.urlNotes(v, next, requestInfoOf(ctx).rights)...),
+			applynote.WithCode(applynote.Hosts, s.urlNotes(v, next, together.routes, requestInfoOf(ctx).rights)...),
 			s.pauseNotes(v, next),
 		)
-	})
-	return notes
-}
-
-// labelMismatchNotes names the children of a tree that still have to move because their node no longer
-// has the labels that they need.
-func (s *Server) labelMismatchNotes(ctx context.Context, name string) (notes []string) {
-	s.cluster.Machine().View(func(v fsm.View) {
-		names := namesFor(v, requestInfoOf(ctx).rights.Tree)
-		for _, u := range decide.ListUnfit(v) {
-			if tree.TreeName(u.Path) != name {
-				continue
-			}
-			note := u.Path + " is to leave " + names.nameOf(u.Node) + ": " + names.replaceIDs(u.Why)
-			if u.Stays != "" {
-				note += "; it stays for now: " + names.replaceIDs(u.Stays)
-			}
-			notes = append(notes, note)
-		}
 	})
 	return notes
 }

@@ -144,13 +144,13 @@ func baselinesToSkipCheck(skip bool, trees ...tree.Spec) (all []site.Baseline) {
 	return all
 }
 
-// urlNotes says what applying a file means for its new hosts.
-func (s *Server) urlNotes(v fsm.View, next *tree.Spec, rights access.Rights) []string {
+// urlNotes says what applying a file means for its new hosts. all has the routes of the cluster.
+func (s *Server) urlNotes(v fsm.View, next *tree.Spec, all []site.Route, rights access.Rights) []string {
 	wanted := next.Routes()
 	if len(wanted) == 0 {
 		return nil
 	}
-	stored, all, notes := v.Sites(), v.Routes(), make(map[string]bool)
+	stored, notes := v.Sites(), make(map[string]bool)
 	self, _ := netip.ParseAddrPort(s.cfg.Self.Address)
 	for i := range wanted {
 		r := &wanted[i]
@@ -178,6 +178,9 @@ func (s *Server) urlNotes(v fsm.View, next *tree.Spec, rights access.Rights) []s
 // listCertificateLimitNotes names the limit of a public CA for each pool whose names begin to need a certificate each. current
 // has the routes of the cluster, and wanted the routes of a file.
 func listCertificateLimitNotes(settings *site.Settings, current, wanted []site.Route) (notes []string) {
+	if !slices.ContainsFunc(wanted, func(r site.Route) bool { return r.Named }) {
+		return nil
+	}
 	others := slices.DeleteFunc(slices.Clone(current), func(r site.Route) bool { return r.Tree() == wanted[0].Tree() })
 	before, after := settings.CertifiedPerName(current), settings.CertifiedPerName(append(others, wanted...))
 	for _, r := range wanted {

@@ -149,12 +149,12 @@ type applyInput struct {
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype.Done], error) {
-	tree, err := parseTreeFile(in.Name+".yaml", in.RawBody)
+	file, err := parseTreeFile(in.Name+".yaml", in.RawBody)
 	if err != nil {
 		return nil, err
 	}
-	if tree.Name != in.Name {
-		return nil, badRequest("the file describes the tree %q, but it was sent as %q; one of the two is wrong", tree.Name, in.Name)
+	if file.Name != in.Name {
+		return nil, badRequest("the file describes the tree %q, but it was sent as %q; one of the two is wrong", file.Name, in.Name)
 	}
 	tag, err := in.requiredTag()
 	if err != nil {
@@ -163,22 +163,22 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 	if err := checkRevisionMessage(in.Message); err != nil {
 		return nil, err
 	}
-	if err := checkDatabasesRunOnce(tree); err != nil && !in.Compose { // the conversion has its own check, which a project can turn off
+	if err := checkDatabasesRunOnce(file); err != nil && !in.Compose { // the conversion has its own check, which a project can turn off
 		return nil, err
 	}
-	s.adoptRules(&tree)
-	encrypted, err := s.encryptValuesToApply(ctx, &tree)
+	s.adoptRules(&file)
+	encrypted, err := s.encryptValuesToApply(ctx, &file)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkPlacement(decide.CheckPlacement, &tree); err != nil {
+	if err := s.checkPlacement(decide.CheckPlacement, &file); err != nil {
 		return nil, err
 	}
-	if err := s.keepEnvFormats(ctx, &tree); err != nil {
+	if err := s.keepEnvFormats(ctx, &file); err != nil {
 		return nil, err
 	}
-	notes, revision := s.applyNotes(ctx, &tree, nil), 0
-	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Encrypted: encrypted, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, tree)}
+	notes, revision := s.applyNotes(ctx, &file, s.newFileSet([]tree.Spec{file})), 0
+	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &file, If: tag, Encrypted: encrypted, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, file)}
 	cmd.Compose, cmd.Variables = in.Compose, strings.Fields(strings.ToValidUTF8(in.Variables, " "))
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
 		text, revision = s.describeApplied(in.Name, in.Message, r)
@@ -188,7 +188,7 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype
 		return nil, err
 	}
 	done.Body.Revision = revision
-	s.completeNotes(&done.Body, notes, tree)
+	s.completeNotes(&done.Body, notes, file)
 	return done, nil
 }
 
