@@ -12,6 +12,7 @@
 //     a planned stop never meets a request that is on its way (P31).
 //   - A request is passed on only if it passes allow and basic_auth of every route that a program could take it for.
 //   - Headers that name the client are kept only if a trusted proxy has sent them.
+//   - No program receives the cookie of a dashboard login.
 //
 // # Faults and their outcome
 //

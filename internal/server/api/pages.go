@@ -21,6 +21,7 @@ import (
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/internal/base/textutil"
+	"github.com/selfware/selfware/internal/relay/proxy"
 	"github.com/selfware/selfware/internal/server/usagehistory"
 	"github.com/selfware/selfware/internal/server/web"
 	"github.com/selfware/selfware/internal/wire/nodereport"
@@ -30,11 +31,7 @@ import (
 // This file serves the dashboard to browsers, with the same host checks and the same rights as for all
 // other clients.
 
-// credentialCookie holds the credential of a browser that has logged in. It is accepted only for
-// dashboard pages.
-const credentialCookie = "__Host-selfware"
-
-// servePage handles a client's request for a dashboard page.
+// servePage handles a client's request for a dashboard page. No other request is authorized by a browser's cookie.
 func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 	if web.ServeStatic(w, r) {
 		return
@@ -48,7 +45,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	dropInternalHeaders(r.Header)
-	if c, err := r.Cookie(credentialCookie); err == nil && r.TLS != nil && r.Header.Get("Authorization") == "" {
+	if c, err := r.Cookie(proxy.DashboardCookie); err == nil && r.TLS != nil && r.Header.Get("Authorization") == "" {
 		r.Header.Set("Authorization", "Bearer "+c.Value)
 	}
 	s.admitPage(w, withClientCaller(r), s.admission.fromClients)
@@ -192,7 +189,7 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 	}
 	s.awaitCredential(r.Context(), credential)
 	http.SetCookie(w, &http.Cookie{
-		Name: credentialCookie, Value: credential, Path: "/", MaxAge: int(idleLoginLifetime / time.Second),
+		Name: proxy.DashboardCookie, Value: credential, Path: "/", MaxAge: int(idleLoginLifetime / time.Second),
 		Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode,
 	})
 	http.Redirect(w, r, web.Root, http.StatusSeeOther)
