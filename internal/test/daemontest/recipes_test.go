@@ -86,7 +86,7 @@ func (r *recipes) readBlocks(page, heading string, count int) (scripts []string)
 func (r *recipes) deployWithBackup() {
 	r.sh(fmt.Sprintf("echo shop >> /srv/trees; cp -r %s/recipes %s", testdata, sources))
 	r.runInProject("echo DB_PASSWORD=first > .env")
-	if out := r.runInProject(r.readCommands("backup.md", "Keep history outside the cluster")...); strings.Contains(out, "is new") {
+	if out := r.runInProject(r.readCommands("production-checklist.md", "Keep backups outside the cluster")...); strings.Contains(out, "is new") {
 		r.T.Errorf("the first deploy has a warning about its repository:\n%s", out)
 	}
 	r.waitForBalancer()
