@@ -293,3 +293,21 @@ func TestRestartAfterACrashDoesNotWaitForAStorm(t *testing.T) {
 	p.startSlow("a", "u0", "update")
 	p.expectForked("a0", "a1", "b0", "b1", "c0", "c1", "u0")
 }
+
+// A runtime has several processes with many threads, so each check would cost a large part of its work.
+func TestContainerCountsAsBusyWhileItsRuntimeRuns(t *testing.T) {
+	r := &Runner{pacing: newPacing()}
+	checks := 0
+	r.pacing.isBusy = func(int) bool { checks++; return false }
+	p := &proc{pid: 10, container: containerState{runtimeRuns: true}}
+	r.pacing.admitted = []admittedStart{{proc: p}}
+	r.forgetIdleStarts()
+	if checks != 0 || len(r.pacing.admitted) != 1 {
+		t.Errorf("while the runtime runs, there are %d checks and %d busy starts", checks, len(r.pacing.admitted))
+	}
+	p.container.runtimeRuns = false
+	r.forgetIdleStarts()
+	if checks != 1 || len(r.pacing.admitted) != 0 {
+		t.Errorf("when the program runs, there are %d checks and %d busy starts", checks, len(r.pacing.admitted))
+	}
+}
