@@ -27,7 +27,7 @@ const (
 	fastRetryPeriod   = 3 * time.Second
 	// When many programs start at once, the retries of their clients would take the processor that the programs need. So a
 	// pause lasts at least retrySpacing for each other client that pauses, up to crowdedRetryInterval.
-	retrySpacing         = 500 * time.Microsecond
+	retrySpacing         = 2 * time.Millisecond
 	crowdedRetryInterval = 100 * time.Millisecond
 	// refusalTime is how long a failed retry also counts for new clients.
 	refusalTime = 5 * time.Millisecond
