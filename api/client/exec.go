@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -23,7 +25,7 @@ func (c *Client) Exec(ctx context.Context, command apitype.Exec) (io.ReadWriteCl
 	defer cancel()
 	r := request{method: http.MethodPost, path: "/v1/exec", upgrade: execstream.Protocol, keyless: true}
 	r.setJSONBody(command)
-	res, err := c.sendWithoutTimeout(ctx, r)
+	res, err := c.sendWithoutTimeout(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: growSendBuffer}), r)
 	if err != nil {
 		return nil, err
 	}
@@ -33,4 +35,12 @@ func (c *Client) Exec(ctx context.Context, command apitype.Exec) (io.ReadWriteCl
 		return nil, errors.New("cannot run the command: a proxy between here and the node does not pass on the Upgrade header")
 	}
 	return conn, nil
+}
+
+// growSendBuffer makes room for several writes of input in a Unix socket. By default it holds less than one, so the client and
+// the node would take turns. TCP adjusts its own buffer.
+func growSendBuffer(info httptrace.GotConnInfo) {
+	if socket, isUnix := info.Conn.(*net.UnixConn); isUnix {
+		_ = socket.SetWriteBuffer(4 * execstream.MaxWrite) // a smaller buffer is only slower
+	}
 }
