@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 )
 
 // This file finds the process that owns a socket. That reads the files of many processes, so use it only
@@ -28,13 +30,11 @@ func (s Socket) Owner() string {
 // listen.
 func OfGroup(pid int, network string) (addrs []string) {
 	var own []string
-	all, _ := os.ReadDir("/proc")
-	for _, e := range all {
-		stat, _ := os.ReadFile("/proc/" + e.Name() + "/stat")
-		f := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:])) // state, parent, group
-		if len(f) > 2 && slices.Contains([]string{e.Name(), f[1], f[2]}, strconv.Itoa(pid)) {
-			own = append(own, socketInodes(e.Name())...)
-		}
+	for _, relative := range recentProcesses.listRelatives(strconv.Itoa(pid)) {
+		own = append(own, socketInodes(relative)...)
+	}
+	if len(own) == 0 {
+		return nil
 	}
 	for s := range All(network) {
 		if slices.Contains(own, s.inode) {
@@ -43,6 +43,46 @@ func OfGroup(pid int, network string) (addrs []string) {
 	}
 	slices.Sort(addrs)
 	return slices.Compact(addrs)
+}
+
+// recentProcesses is shared by all calls of OfGroup. When many programs are slow to listen, each would otherwise read the files
+// of all the others, and slow them down further.
+var recentProcesses processTable
+
+// processTable caches how the processes of the machine are related.
+type processTable struct {
+	mu sync.Mutex
+	// relatives has, by pid, the process itself, its children and the members of its process group.
+	relatives map[string][]string
+	until     time.Time
+}
+
+// listRelatives reads the table again if it has expired, or lacks the process. The caller must not change the result.
+func (t *processTable) listRelatives(pid string) []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if now := time.Now(); now.After(t.until) || t.relatives[pid] == nil {
+		t.relatives = readRelatives()
+		t.until = expiryOfTable(now)
+	}
+	return t.relatives[pid]
+}
+
+// readRelatives returns processTable.relatives.
+func readRelatives() map[string][]string {
+	relatives := make(map[string][]string)
+	all, _ := os.ReadDir("/proc")
+	for _, e := range all {
+		stat, _ := os.ReadFile("/proc/" + e.Name() + "/stat")
+		f := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:])) // state, parent, group
+		if len(f) <= 2 {
+			continue
+		}
+		for _, pid := range slices.Compact([]string{f[1], f[2], e.Name()}) {
+			relatives[pid] = append(relatives[pid], e.Name())
+		}
+	}
+	return relatives
 }
 
 // socketInodes returns the inodes of the sockets that a process has open.

@@ -171,7 +171,12 @@ func Listens(p Port, after time.Time) bool {
 				known.ports[int(s.Addr.Port())] = true
 			}
 		}
-		known.made, known.until = now, now.Add(min(10*time.Since(now), time.Second))
+		known.made, known.until = now, expiryOfTable(now)
 	}
 	return known.ports[p.Number] && known.made.After(after)
+}
+
+// expiryOfTable returns how long a table stays in use that has just been read. began is when the reading began.
+func expiryOfTable(began time.Time) time.Time {
+	return began.Add(min(10*time.Since(began), time.Second))
 }

@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -32,6 +33,22 @@ func TestTable(t *testing.T) {
 	}
 	if lis.Close(); Listens(port, time.Now()) {
 		t.Error("it listens after its end")
+	}
+}
+
+func TestProcessTableIsReadAgainOnlyIfNeeded(t *testing.T) {
+	self, parent := strconv.Itoa(os.Getpid()), strconv.Itoa(os.Getppid())
+	newTable := func(validFor time.Duration) *processTable {
+		return &processTable{relatives: map[string][]string{self: {"cached"}}, until: time.Now().Add(validFor)}
+	}
+	if got := newTable(time.Hour).listRelatives(self); !slices.Equal(got, []string{"cached"}) {
+		t.Errorf("a current table was read again: %v", got)
+	}
+	if got := newTable(time.Hour).listRelatives(parent); !slices.Contains(got, self) {
+		t.Errorf("the relatives of a process that the table lacks are %v", got)
+	}
+	if got := newTable(-time.Hour).listRelatives(self); !slices.Contains(got, self) {
+		t.Errorf("an expired table gives %v", got)
 	}
 }
 
