@@ -5,6 +5,7 @@ package nodenet
 import (
 	"crypto/rand"
 	"errors"
+	"maps"
 	"net/netip"
 	"reflect"
 	"slices"
@@ -30,6 +31,7 @@ type parts struct {
 	wholeRange netip.Prefix
 	meshConfig mesh.Config
 	ended      []netip.Addr // the last Plan.Ended
+	separation separationCache
 	// lostBlocks has the blocks of former peers whose connections have yet to be reset.
 	lostBlocks []netip.Prefix
 	// dockerUser and bind are what the uplink has received last. Once the router exists, only Run uses them.
@@ -187,8 +189,24 @@ func (n *Network) applyTables(plan *Plan) error {
 			paths[i.Addr] = i.Path
 		}
 	}
-	t.Separation = plan.Directory.Networks.Separate(paths)
+	t.Separation = n.parts.separation.update(plan.Directory.Networks, paths)
 	return n.parts.router.Apply(&t)
+}
+
+// separationCache has the last result of netmap.Networks.Separate, which compares all pairs of classes. The start of one container
+// brings several plans, of which only one changes that result.
+type separationCache struct {
+	networks netmap.Networks
+	paths    map[netip.Addr]string
+	result   netmap.Separation
+}
+
+// update returns the separation of containers, which are given as their paths by address. It keeps paths.
+func (c *separationCache) update(networks netmap.Networks, paths map[netip.Addr]string) netmap.Separation {
+	if !maps.Equal(paths, c.paths) || !networks.Equal(c.networks) {
+		*c = separationCache{networks, paths, networks.Separate(paths)}
+	}
+	return c.result
 }
 
 // applyMesh configures the mesh if the plan has changed, or if isCheck is true.

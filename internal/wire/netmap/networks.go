@@ -1,6 +1,7 @@
 package netmap
 
 import (
+	"encoding/binary"
 	"maps"
 	"net/netip"
 	"slices"
@@ -32,7 +33,8 @@ func (n Networks) IsInternal(client string) bool {
 // grow with the square of their number. The names of a pool have one class too, so instances with the same name reach each
 // other only at declared ports, which the relay serves.
 type Separation struct {
-	// Classes has the class of each container whose tree has networks.
+	// Classes has the class of each container whose tree has networks. The number of a class is its lowest address, so the start
+	// or stop of a container leaves the other classes and the links between them as they are.
 	Classes map[netip.Addr]uint32
 	// Links has the pairs of classes in which the first reaches the second. A class need not reach itself.
 	Links [][2]uint32
@@ -53,7 +55,7 @@ func (n Networks) Separate(containers map[netip.Addr]string) Separation {
 		}
 		key := [2]string{name, n[name].ClassOf(path)}
 		if numbers[key] == 0 {
-			numbers[key] = uint32(len(numbers) + 1)
+			numbers[key] = binary.BigEndian.Uint32(addr.AsSlice())
 			if examples[name] == nil {
 				examples[name] = make(map[uint32]string)
 			}

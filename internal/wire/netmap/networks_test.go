@@ -167,3 +167,23 @@ func TestRouterHasOneClassForAllNames(t *testing.T) {
 		t.Errorf("want links only for front, to itself and to and from app; got %d", len(s.Links))
 	}
 }
+
+func TestOtherClassesKeepTheirLinksWhenAContainerStops(t *testing.T) {
+	d, paths := newSeparatedDirectory("shop/db", "shop/admin", "shop/proxy", "shop/app/1"), make(map[netip.Addr]string)
+	for _, c := range d.Local {
+		paths[c.Addr] = c.Path
+	}
+	before := d.Networks.Separate(paths)
+	delete(paths, d.Local[0].Addr)
+	after := d.Networks.Separate(paths)
+	for addr, class := range after.Classes {
+		if class != before.Classes[addr] {
+			t.Errorf("the class of %s changes from %d to %d", paths[addr], before.Classes[addr], class)
+		}
+	}
+	for _, link := range after.Links {
+		if !slices.Contains(before.Links, link) {
+			t.Errorf("the router gets the new link %v", link)
+		}
+	}
+}
