@@ -34,6 +34,8 @@ type Router struct {
 	nft       *nftables.Conn
 	// applied is the content of the sets. It is nil if that is unknown.
 	applied map[string]elements
+	// appliedLinks is what the content of linksSet in applied was made from.
+	appliedLinks [][2]uint32
 }
 
 // Create returns a new router that has its rules, and no interface yet. ID will return id.

@@ -40,6 +40,7 @@ type Port struct {
 // elements is the content of one set, in the kernel's form. The values are empty unless the set is a map.
 type elements map[string]string
 
+// encode returns the content of all sets, but leaves linksSet empty.
 func (t *Tables) encode() map[string]elements {
 	sets := make(map[string]elements)
 	for _, name := range setNames {
@@ -68,23 +69,35 @@ func (t *Tables) encode() map[string]elements {
 	for addr, class := range t.Separation.Classes {
 		sets[classesSet][string(addr.AsSlice())] = encodeNumber(class)
 	}
-	for _, link := range t.Separation.Links {
-		sets[linksSet][encodeNumber(link[0])+encodeNumber(link[1])] = ""
-	}
 	for _, addr := range t.Separation.Internal {
 		sets[internalSet][string(addr.AsSlice())] = ""
 	}
 	return sets
 }
 
+func encodeLinks(links [][2]uint32) elements {
+	set := make(elements, len(links))
+	for _, link := range links {
+		set[encodeNumber(link[0])+encodeNumber(link[1])] = ""
+	}
+	return set
+}
+
 func encodeNumber(n uint32) string { return string(binary.NativeEndian.AppendUint32(nil, n)) }
 
-// Apply replaces the content of the sets. It sends only the differences.
+// Apply replaces the content of the sets. It sends only the differences. The caller must not change t.Separation afterwards.
 func (r *Router) Apply(t *Tables) error {
 	previous, next := r.applied, t.encode()
 	moved := make(map[string]bool) // the service addresses that lead elsewhere now
 	var err error
 	for _, name := range setNames {
+		if name == linksSet { // it can be far larger than the others, and seldom changes
+			if previous != nil && slices.Equal(t.Separation.Links, r.appliedLinks) {
+				next[name] = previous[name]
+				continue
+			}
+			next[name] = encodeLinks(t.Separation.Links)
+		}
 		if previous == nil {
 			r.nft.FlushSet(setNamed(name))
 		}
@@ -103,7 +116,7 @@ func (r *Router) Apply(t *Tables) error {
 	if err = errors.Join(err, r.nft.Flush()); err != nil {
 		return fmt.Errorf("cannot update the router's sets: %w", err)
 	}
-	r.applied = next
+	r.applied, r.appliedLinks = next, t.Separation.Links
 	if len(moved) == 0 {
 		return nil
 	}
@@ -122,7 +135,9 @@ func isConnecting(f *netlink.ConntrackFlow) bool {
 
 // Add adds to the sets, and removes nothing. It is for an agent that does not know yet what its predecessor has put there.
 func (r *Router) Add(t *Tables) (err error) {
-	for name, content := range t.encode() {
+	sets := t.encode()
+	sets[linksSet] = encodeLinks(t.Separation.Links)
+	for name, content := range sets {
 		err = errors.Join(err, sendInChunks(name, missingIn(nil, content), r.nft.SetAddElements))
 	}
 	r.applied = nil

@@ -36,7 +36,8 @@ type Separation struct {
 	// Classes has the class of each container whose tree has networks. The number of a class is its lowest address, so the start
 	// or stop of a container leaves the other classes and the links between them as they are.
 	Classes map[netip.Addr]uint32
-	// Links has the pairs of classes in which the first reaches the second. A class need not reach itself.
+	// Links has the pairs of classes in which the first reaches the second. A class need not reach itself. The same classes
+	// give the same order.
 	Links [][2]uint32
 	// Internal has the containers that reach nothing outside.
 	Internal []netip.Addr
@@ -45,8 +46,12 @@ type Separation struct {
 // Separate returns the Separation of containers, which are given as their paths by address.
 func (n Networks) Separate(containers map[netip.Addr]string) Separation {
 	s := Separation{Classes: make(map[netip.Addr]uint32)}
-	numbers := make(map[[2]string]uint32)          // by tree and tree.Reach.ClassOf
-	examples := make(map[string]map[uint32]string) // the path of one container of each class, by tree
+	type class struct {
+		number  uint32
+		example string // the path of one of its containers
+	}
+	numbers := make(map[[2]string]uint32) // by tree and tree.Reach.ClassOf
+	classes := make(map[string][]class)   // by tree
 	for _, addr := range slices.SortedFunc(maps.Keys(containers), netip.Addr.Compare) {
 		path := containers[addr]
 		name := tree.TreeName(path)
@@ -56,21 +61,19 @@ func (n Networks) Separate(containers map[netip.Addr]string) Separation {
 		key := [2]string{name, n[name].ClassOf(path)}
 		if numbers[key] == 0 {
 			numbers[key] = binary.BigEndian.Uint32(addr.AsSlice())
-			if examples[name] == nil {
-				examples[name] = make(map[uint32]string)
-			}
-			examples[name][numbers[key]] = path
+			classes[name] = append(classes[name], class{numbers[key], path})
 		}
 		s.Classes[addr] = numbers[key]
 		if n.IsInternal(path) {
 			s.Internal = append(s.Internal, addr)
 		}
 	}
-	for name, classes := range examples { // order-free: Links is a set
-		for from, client := range classes { // order-free: Links is a set
-			for to, server := range classes { // order-free: Links is a set
-				if n[name].ConnectsClasses(client, server) {
-					s.Links = append(s.Links, [2]uint32{from, to})
+	for _, name := range slices.Sorted(maps.Keys(classes)) {
+		reach := n[name]
+		for _, from := range classes[name] {
+			for _, to := range classes[name] {
+				if reach.ConnectsClasses(from.example, to.example) {
+					s.Links = append(s.Links, [2]uint32{from.number, to.number})
 				}
 			}
 		}
