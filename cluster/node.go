@@ -173,6 +173,7 @@ func (n *Node) openRaft() error {
 	})
 	n.transport = raftnet.New(raftnet.Config{
 		Layer: n.layer, Timeout: 10 * time.Second, Provider: addressBook{n}, Logger: n.log.With("part", "raftnet"),
+		HeartbeatGap: c.HeartbeatTimeout / 5, // raft pauses for between a tenth and a fifth of the timeout
 	})
 	store, snaps := n.cfg.Store, n.cfg.Store.Snapshots()
 	if n.cfg.Bootstrap {

@@ -34,6 +34,7 @@ func (n *Node) Verify(ctx context.Context) error {
 // prove just as much, so leases are still renewed.
 func (n *Node) confirmLeadership(ctx context.Context, l *leader) error {
 	since := time.Now()
+	defer n.transport.HurryHeartbeats()()
 	tick := time.NewTicker(n.times.Tick)
 	defer tick.Stop()
 	done := make(chan error, 1)

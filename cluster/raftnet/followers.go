@@ -18,6 +18,9 @@ type Follower struct {
 	// Match is the last entry up to which the other server's log is known to equal the leader's, in
 	// Term.
 	Match uint64
+	// accepted is when the newest heartbeat or append was sent that succeeded in Term. A refused request does
+	// not delay the other server's election.
+	accepted time.Time
 }
 
 // followers remembers the answers of all servers. Point 6 of the package comment says why
@@ -31,9 +34,9 @@ type followers struct {
 
 // answer describes a server's answer to a request. sent is when the request was sent. requestTerm is the
 // term of the request, and term is the term in the answer. match is the last entry up to which both logs
-// are known to be equal.
+// are known to be equal. accepted equals sent if a heartbeat or an append has succeeded, and is zero otherwise.
 type answer struct {
-	sent              time.Time
+	sent, accepted    time.Time
 	requestTerm, term uint64
 	match             uint64
 }
@@ -47,9 +50,10 @@ func (f *followers) recordAnswer(id raft.ServerID, a answer) {
 	switch {
 	case a.term != a.requestTerm || a.requestTerm < s.Term:
 	case a.requestTerm > s.Term:
-		s.Term, s.Followed, s.Match = a.requestTerm, a.sent, a.match
+		s.Term, s.Followed, s.Match, s.accepted = a.requestTerm, a.sent, a.match, a.accepted
 	default:
 		s.Followed, s.Match = laterTime(s.Followed, a.sent), max(s.Match, a.match)
+		s.accepted = laterTime(s.accepted, a.accepted)
 	}
 	if f.byID == nil {
 		f.byID = make(map[raft.ServerID]Follower)

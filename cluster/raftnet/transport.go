@@ -21,6 +21,9 @@ type Config struct {
 	// Timeout limits each RPC, including the dial; a snapshot gets this much for each 256 KiB.
 	// Zero means 10 s.
 	Timeout time.Duration
+	// HeartbeatGap is how long after a request that a server has accepted the next heartbeat is due. Zero
+	// means that no heartbeat is held back.
+	HeartbeatGap time.Duration
 	// Provider returns the current address of a server. If it is nil or fails, the address in raft's
 	// configuration is used.
 	Provider raft.ServerAddressProvider
@@ -39,6 +42,9 @@ type Transport struct {
 	votes     voteTimes
 	raft      atomic.Pointer[raft.Raft]
 	requests  chan raft.RPC // to raft's loop
+
+	heartbeatGap time.Duration
+	urgency      urgency
 
 	closed chan struct{}
 	close  sync.Once
@@ -79,6 +85,7 @@ func New(cfg Config) *Transport {
 			MsgpackUseNewTimeFormat: true,
 		}),
 		layer: cfg.Layer, provider: cfg.Provider, requests: make(chan raft.RPC), closed: make(chan struct{}),
+		heartbeatGap: cfg.HeartbeatGap, urgency: urgency{needed: make(chan struct{})},
 	}
 	t.NetworkTransport.SetHeartbeatHandler(t.handleHeartbeat)
 	t.wg.Go(t.forwardRequests)
@@ -122,6 +129,13 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 // AppendEntries implements raft.Transport. If a heartbeat fails, it returns at once; if entries
 // cannot be sent, it returns when the server answers again.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if isHeartbeat(req) {
+		t.holdHeartbeat(id, req.Term)
+	}
+	return t.sendAppend(id, target, req, resp)
+}
+
+func (t *Transport) sendAppend(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	sent := time.Now()
 	err := t.NetworkTransport.AppendEntries(id, t.resolveTarget(id, target), req, resp)
 	if err != nil {
@@ -132,6 +146,7 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, r
 	}
 	a := answer{sent: sent, requestTerm: req.Term, term: resp.Term}
 	if resp.Success {
+		a.accepted = sent
 		a.match = req.PrevLogEntry + uint64(len(req.Entries)) // 0 for a heartbeat
 	}
 	t.followers.recordAnswer(id, a)
@@ -148,7 +163,7 @@ func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, 
 func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	sent := time.Now()
 	beat := raft.AppendEntriesRequest{RPCHeader: req.RPCHeader, Term: req.Term}
-	err := t.AppendEntries(id, target, &beat, new(raft.AppendEntriesResponse))
+	err := t.sendAppend(id, target, &beat, new(raft.AppendEntriesResponse))
 	if err == nil {
 		sent = time.Now()
 		err = t.NetworkTransport.InstallSnapshot(id, t.resolveTarget(id, target), req, resp, data)
