@@ -11,7 +11,7 @@ import (
 //
 // A record names volumes, not workers. So it still applies to a worker that is renamed, or removed and added again.
 
-// codeRecord says that a program has been started on some volumes that are not shared. The program has other code than the
+// codeRecord says that a program has been started on some volumes that its worker owns. The program has other code than the
 // volumes had before.
 type codeRecord struct {
 	Revision int           `json:"revision"`
@@ -125,43 +125,64 @@ func listCodeFolders(p *tree.Program) []tree.Files {
 	return (&tree.Program{Container: &c}).ShippedFolders()
 }
 
-// listOwnVolumes returns the full names of the volumes of a program that are not shared. p may be nil.
-func listOwnVolumes(p *tree.Program, treeName, instance string) (names []string) {
+// listOwnVolumes returns the full names of the volumes that the worker at path owns while it has the program p, which may be nil.
+func listOwnVolumes(s *tree.Spec, p *tree.Program, path, instance string) (names []string) {
+	var owners volumeOwners
 	for i := 0; p != nil && i < len(p.Volumes); i++ {
-		if v := p.Volumes[i]; !v.Shared {
-			names = append(names, v.FullName(treeName, instance))
+		v := p.Volumes[i]
+		if v.Shared && !v.ReadOnly && instance == "" && owners == nil { // only this case needs a walk through the spec
+			owners = ownersOf(s)
+		}
+		if !v.Shared || !v.ReadOnly && owners[v.Name].path == path {
+			names = append(names, v.FullName(s.Name, instance))
 		}
 	}
 	return names
 }
 
-// ownVolumes returns the full names of the volumes of the worker n that are not shared.
-func (n *node) ownVolumes() []string {
+// ownVolumes returns the full names of the volumes that the worker n owns.
+func (up *updates) ownVolumes(n *node) []string {
 	if !n.hasVolumes() || n.parent == nil {
 		return nil
 	}
-	return listOwnVolumes(n.spec.Program, tree.TreeName(n.path), n.instanceName())
+	return listOwnVolumes(&up.nodes.spec, n.spec.Program, n.path, n.instanceName())
 }
 
-// volumeOwner is the child of a spec that has a volume.
+// volumeOwner is the child of a spec that owns a volume.
 type volumeOwner struct {
 	path    string
 	program *tree.Program
 }
 
-// volumeOwners has the owner of each volume of a spec that is not shared, by Volume.Name.
+// volumeOwners has the owners of the volumes of a spec, by Volume.Name.
 type volumeOwners map[string]volumeOwner
 
+// ownersOf finds the owners of the volumes of s. A volume that is not shared belongs to the worker that has it. A shared volume
+// belongs to the only worker that may write to it, so it has no owner if a child with instances may write to it.
 func ownersOf(s *tree.Spec) volumeOwners {
 	owners := make(volumeOwners)
-	s.EachProgram(func(path string, p *tree.Program) {
-		for _, v := range p.Volumes {
-			if !v.Shared {
-				owners[v.Name] = volumeOwner{path, p}
+	owners.addChildren(s.Name, s.Children)
+	return owners
+}
+
+func (owners volumeOwners) addChildren(parent string, children []tree.ChildSpec) {
+	for i := range children {
+		c := &children[i]
+		path := parent + "/" + c.ID
+		owners.addChildren(path, c.Children)
+		if c.Program == nil {
+			continue
+		}
+		for _, v := range c.Program.Volumes {
+			switch other, hasWriter := owners[v.Name]; {
+			case v.Shared && v.ReadOnly:
+			case v.Shared && (c.Many() || hasWriter && other.path != path):
+				owners[v.Name] = volumeOwner{}
+			default:
+				owners[v.Name] = volumeOwner{path, c.Program}
 			}
 		}
-	})
-	return owners
+	}
 }
 
 // of returns the owner of the volume with a full name, or the zero value.

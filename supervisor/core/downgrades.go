@@ -14,7 +14,7 @@ import (
 // Of two versions of a worker's code, the older is the one that an earlier revision had first. Code that no stored revision has
 // counts as new.
 
-// Downgrade is a volume that is not shared, and that would get older code than has run on it.
+// Downgrade is a volume that has an owner, and that would get older code than has run on it.
 type Downgrade struct {
 	Volume string
 	// Child is the path in the new spec that has the volume. Path is its worker, or "" if it has none at present.
@@ -62,7 +62,7 @@ func (t *Tree) findDowngrades(next *tree.Spec, staying codeRecords, mayRun func(
 		if mayRun(&n.life) {
 			running = &codeRecord{Revision: t.revisions.revisionOf(n), Program: n.spec.Program}
 		}
-		for _, volume := range n.ownVolumes() {
+		for _, volume := range t.updates.ownVolumes(n) {
 			check(volume, n.path, running)
 		}
 	}

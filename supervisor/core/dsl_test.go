@@ -159,6 +159,9 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Program.Uses = map[string]string{"OTHER": value}
 	case "shared":
 		c.Program.Volumes = []tree.Volume{{Name: value, Shared: true}}
+	case "reads":
+		c.Program.Container = &tree.Container{Image: "reader:1"}
+		c.Program.Volumes = []tree.Volume{{Name: value, Path: "/src", Shared: true, ReadOnly: true}}
 	case "starts_after":
 		id, until, _ := strings.Cut(value, ":")
 		c.StartsAfter = append(c.StartsAfter, tree.StartCondition{ID: id, Until: tree.Until(until)})

@@ -52,7 +52,8 @@ func (n *node) instanceName() string {
 func (ps *pools) eachChild(s *node, specs []tree.ChildSpec, visit func(path, home string, c *tree.ChildSpec)) {
 	if s.spec == nil || !s.spec.Many() {
 		for i := range specs {
-			visit(s.path+"/"+specs[i].ID, "", ps.withKeptCode(&specs[i], ""))
+			path := s.path + "/" + specs[i].ID
+			visit(path, "", ps.withKeptCode(&specs[i], path, ""))
 		}
 		return
 	}
@@ -67,6 +68,7 @@ func (ps *pools) eachChild(s *node, specs []tree.ChildSpec, visit func(path, hom
 		names = ps.named.namesIn(s)
 	}
 	for _, name := range names {
-		visit(s.path+"/"+name, homes[name], ps.withKeptCode(&specs[0], name))
+		path := s.path + "/" + name
+		visit(path, homes[name], ps.withKeptCode(&specs[0], path, name))
 	}
 }

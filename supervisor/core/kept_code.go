@@ -8,8 +8,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file keeps an automatic rollback from giving old code the data that newer code may have converted. A worker with a volume
-// that is not shared *keeps* the last code that has run on that volume.
+// This file keeps an automatic rollback from giving old code the data that newer code may have converted. A worker that owns
+// a volume (see ownersOf) *keeps* the last code that has run on that volume.
 //
 //   - An update records each start of other code on such a volume, and whether that code has worked there (code_records.go).
 //   - A worker whose new code has not worked yet finishes its trial during the rollback. Only if it fails does it go back, to the
@@ -32,10 +32,10 @@ func (up *updates) recordStart(n *node) {
 		return
 	}
 	base := up.rollbackSpec()
-	if base == nil || len(n.ownVolumes()) == 0 || n.job != nil && n.job.Attempt.Program != nil { // that run has an earlier program
+	if base == nil || len(up.ownVolumes(n)) == 0 || n.job != nil && n.job.Attempt.Program != nil { // that run has an earlier program
 		return
 	}
-	volumes, p := n.ownVolumes(), shallowCopy(n.spec.Program)
+	volumes, p := up.ownVolumes(n), shallowCopy(n.spec.Program)
 	p.SecretVersion = 0
 	if tried := up.codeRecords.tried(volumes...); tried != nil {
 		if up.sameProgram(tried.Program, p) {
@@ -53,11 +53,11 @@ func (up *updates) recordStart(n *node) {
 
 // hasUnprovenCode reports whether, during an update, the worker n has other code than the last that has worked on its volumes.
 func (up *updates) hasUnprovenCode(n *node) bool {
-	if worked := up.codeRecords.worked(n.ownVolumes()...); worked != nil {
+	if worked := up.codeRecords.worked(up.ownVolumes(n)...); worked != nil {
 		return !sameCode(worked.Program, n.spec.Program)
 	}
 	owners := ownersOf(up.rollout.Base)
-	return slices.ContainsFunc(n.ownVolumes(), func(volume string) bool {
+	return slices.ContainsFunc(up.ownVolumes(n), func(volume string) bool {
 		before := owners.of(volume).program
 		return before != nil && !sameCode(before, n.spec.Program)
 	})
@@ -69,7 +69,7 @@ func (up *updates) findTriedCode(n *node) *codeRecord {
 	if len(up.codeRecords) == 0 {
 		return nil
 	}
-	if tried := up.codeRecords.tried(n.ownVolumes()...); tried != nil && sameCode(tried.Program, n.spec.Program) {
+	if tried := up.codeRecords.tried(up.ownVolumes(n)...); tried != nil && sameCode(tried.Program, n.spec.Program) {
 		return tried
 	}
 	return nil
@@ -81,7 +81,7 @@ func (up *updates) recordSuccess(n *node) {
 	if tried == nil {
 		return
 	}
-	volumes, base := n.ownVolumes(), up.baseRevision()
+	volumes, base := up.ownVolumes(n), up.baseRevision()
 	records := up.codeRecords.without(func(r *codeRecord, volume string) bool {
 		return (!r.HasWorked || r.Revision > base) && slices.Contains(volumes, volume) // an operator's revert needs the earlier records
 	})
@@ -136,12 +136,12 @@ func (ur *updater) chooseKeptCode(base *tree.Spec, failed *node, byOperator bool
 	records = up.codeRecords
 	for _, n := range ur.nodes.root.workersInSubtree() {
 		if (n == failed || n.life.Phase == tree.PhaseFailed) && up.findTriedCode(n) != nil {
-			records = records.withoutTried(n.ownVolumes())
+			records = records.withoutTried(up.ownVolumes(n))
 		}
 	}
 	records = records.neededBy(owners)
 	if failed != nil {
-		if r := records.latest(failed.ownVolumes()...); r != nil && r.Revision > up.baseRevision() && up.runsProgramOf(failed, r) {
+		if r := records.latest(up.ownVolumes(failed)...); r != nil && r.Revision > up.baseRevision() && up.runsProgramOf(failed, r) {
 			return nil, newMessage("errors.volume", text(failed.path))
 		}
 	}
@@ -188,7 +188,7 @@ func (up *updates) triesKeptCode(n *node) bool {
 
 // revertAlone gives the worker n the last code that worked for it, because it has failed the trial that it was allowed to finish.
 func (ur *updater) revertAlone(n *node, failure tree.Cause) {
-	ur.updates.setCodeRecords(ur.updates.codeRecords.withoutTried(n.ownVolumes()))
+	ur.updates.setCodeRecords(ur.updates.codeRecords.withoutTried(ur.updates.ownVolumes(n)))
 	c, _ := childAt(ur.pools.currentShape().Outline(ur.nodes.spec), n.pathInSpec())
 	if c.Many() {
 		c = &c.Children[0]
@@ -196,7 +196,7 @@ func (ur *updater) revertAlone(n *node, failure tree.Cause) {
 	e := ur.newEdit(tree.Cause{Kind: tree.CauseRevert, Detail: string(newMessage("spoilt", text(n.path), text(failure.Detail)))})
 	e.failed, e.isRollback = n, true
 	n.watch = &watch{Since: ur.at.Time, New: n.watch.New}
-	e.rebuildChild(n.parent, n.path, n.home, ur.pools.withKeptCode(c, n.instanceName()))
+	e.rebuildChild(n.parent, n.path, n.home, ur.pools.withKeptCode(c, n.path, n.instanceName()))
 	e.skipFinished(ur.revisions.restoredRevision(ur.revisions.origin.Restores))
 	e.startAddedAndChanged(false)
 	ur.updates.recountRollout()
@@ -216,12 +216,12 @@ func (up *updates) settleCodeRecords() {
 	}
 }
 
-// withKeptCode returns the spec c of a child or of one of its instances, with the program that this worker keeps, if any.
-func (ps *pools) withKeptCode(c *tree.ChildSpec, instance string) *tree.ChildSpec {
+// withKeptCode returns the spec c of the child or the instance at path, with the program that this worker keeps, if any.
+func (ps *pools) withKeptCode(c *tree.ChildSpec, path, instance string) *tree.ChildSpec {
 	if len(ps.updates.codeRecords) == 0 || ps.updates.rollbackSpec() != nil {
 		return c
 	}
-	r := ps.updates.codeRecords.latest(listOwnVolumes(c.Program, ps.nodes.spec.Name, instance)...)
+	r := ps.updates.codeRecords.latest(listOwnVolumes(&ps.nodes.spec, c.Program, path, instance)...)
 	if r == nil || sameCode(r.Program, c.Program) {
 		return c
 	}
@@ -241,7 +241,7 @@ func (ps *pools) restoreProgram(r *codeRecord, replaced *tree.Program) *tree.Pro
 // keepRecordedCode lets the new instance n wait for its update with the code that has last run on its volumes. It returns false if
 // there is no record of them.
 func (e *edit) keepRecordedCode(n *node) bool {
-	r := e.updates.codeRecords.latest(n.ownVolumes()...)
+	r := e.updates.codeRecords.latest(e.updates.ownVolumes(n)...)
 	if r != nil && !e.runsProgramOf(n, r) {
 		n.keepPreviousSpec(former{e.pools.restoreProgram(r, n.spec.Program), n.spec.Placement, n.exclusive, r.Revision})
 	}
@@ -257,7 +257,7 @@ func (up *updates) recordedRevision(n *node) int {
 	if len(up.codeRecords) == 0 {
 		return 0
 	}
-	if r := up.codeRecords.latest(n.ownVolumes()...); r != nil && up.runsProgramOf(n, r) {
+	if r := up.codeRecords.latest(up.ownVolumes(n)...); r != nil && up.runsProgramOf(n, r) {
 		return r.Revision
 	}
 	return 0

@@ -103,12 +103,38 @@ func TestStoreThatGetsReplicasKeepsItsCodeInItsOldForm(t *testing.T) {
 	p.expectCode("reverted db=2@2 web=v1")
 }
 
-func TestNoCodeIsKeptBelowLevel9OrOnASharedVolume(t *testing.T) {
-	for level, store := range map[int]string{keptCodeLevel - 1: "db volume", keptCodeLevel: "db shared=data"} {
-		p := newShop(t, level, store+"; web")
+func TestNoCodeIsKeptBelowLevel9(t *testing.T) {
+	for _, store := range []string{"db volume", "db shared=data"} {
+		p := newShop(t, keptCodeLevel-1, store+"; web")
 		p.playHistory("apply " + store + " run=2; web run=2, settle now, crash t/web, " + passes)
 		p.expectCode("reverted db=v1 web=v1")
 	}
+}
+
+func TestOnlyWriterOwnsASharedVolume(t *testing.T) {
+	const reader, writer = "; side reads=data", "; side shared=data"
+	for name, c := range map[string]struct{ store, other, nextOther, want, downgrades string }{
+		"nobody else has it": {"shared=data", "", "", "reverted db=2@2 web=v1", "[{t/data t/db t/db 2}]"},
+		"a reader":           {"shared=data", reader, reader + " run=2", "reverted db=2@2 web=v1 side=v1", "[{t/data t/db t/db 2}]"},
+		"a reader is added":  {"shared=data", "", reader, "reverted db=2@2 web=v1", "[{t/data t/db t/db 2}]"},
+		"a second writer":    {"shared=data", writer, writer + " run=2", "reverted db=v1 web=v1 side=v1", "[]"},
+		"a writer has left":  {"shared=data", writer, reader, "reverted db=v1 web=v1 side=v1", "[]"},
+		"replicas":           {"shared=data replicas=1", reader, reader, "reverted 1=v1 web=v1 side=v1", "[]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newShop(t, keptCodeLevel, "db "+c.store+"; web"+c.other)
+			p.playHistory("apply db " + c.store + " run=2; web run=2" + c.nextOther + ", settle now, crash t/web, " + passes)
+			p.expectCode(c.want)
+			p.expect(c.downgrades, p.tree.Downgrades(new(p.tree.Spec())))
+		})
+	}
+}
+
+// The kept program would have a shared volume, and the restored revision would not.
+func TestUpdateHaltsIfNewCodeComesWithTheFirstReader(t *testing.T) {
+	p := newShop(t, keptCodeLevel, "db volume; web")
+	p.playHistory("apply db shared=db-data run=2; web run=2; side reads=db-data, settle now, crash t/web")
+	p.expectCode("halted db=2 web=2 side=v1")
 }
 
 func TestUpdateThatBeganBelowLevel9KeepsCode(t *testing.T) {

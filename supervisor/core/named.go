@@ -186,7 +186,7 @@ func (s *node) searchInstance(path string) int {
 // addNamed is like rebuildNodes for one new instance of the pool s. An instance that is still stopping after its removal
 // returns to the pool, so its next process starts only after the previous one has exited.
 func (e *edit) addNamed(s *node, path string) {
-	n := e.rebuildChild(s, path, "", e.pools.withKeptCode(&s.spec.Children[0], path[len(s.path)+1:]))
+	n := e.rebuildChild(s, path, "", e.pools.withKeptCode(&s.spec.Children[0], path, path[len(s.path)+1:]))
 	delete(e.nodes.leaving, n)
 	e.pools.insertInstance(n)
 	n.unsettled, n.ending, n.notUp = 0, 0, 0

@@ -194,7 +194,7 @@ func (t *Tree) restoreRollout(s State) error {
 	t.updates.codeRecords = s.CodeRecords
 	for _, ns := range s.Nodes {
 		n := t.nodes.byPath[ns.Path]
-		n.spec = t.pools.withKeptCode(n.spec, n.instanceName())
+		n.spec = t.pools.withKeptCode(n.spec, n.path, n.instanceName())
 		if ns.Held == nil && ns.Watch == nil {
 			continue
 		}

@@ -22,17 +22,19 @@ import (
 
 // The rules of TestRollbacksOfConvertedData (P39).
 const (
-	ruleNoOlderCode deployRule = "no worker gets code older than its data, unless a person has confirmed that or it has failed its own trial"
-	ruleLastWorking deployRule = "a worker that fails its trial goes back only to the last code that worked for it"
-	ruleNoQuestion  deployRule = "a deploy of new code needs no confirmation"
-	ruleMixIsListed deployRule = "the tree lists exactly the workers that run other code than its file has"
-	ruleKeptHasRun  deployRule = "a worker keeps only code that it has run"
+	ruleNoOlderCode    deployRule = "no worker gets code older than its data, unless a person has confirmed that or it has failed its own trial"
+	ruleLastWorking    deployRule = "a worker that fails its trial goes back only to the last code that worked for it"
+	ruleNoQuestion     deployRule = "a deploy of new code needs no confirmation"
+	ruleMixIsListed    deployRule = "the tree lists exactly the workers that run other code than its file has"
+	ruleKeptHasRun     deployRule = "a worker keeps only code that it has run"
+	ruleReaderGoesBack deployRule = "a worker that only reads a volume keeps no code"
 )
 
 // The search must also reach these situations, in which the same rules apply.
 const (
 	waveKeepsCode        deployRule = "a wave finishes its trials in a rollback"
 	unreachableKeepsCode deployRule = "a worker keeps its code while its node is unreachable"
+	sharerKeepsCode      deployRule = "a worker keeps its code although a sidecar reads its volume"
 )
 
 // bankChildren has the keys of each child. All but web convert their volume when they start.
@@ -42,6 +44,12 @@ var bankChildren = map[string]string{
 	"tenants": "{id: tenants, pool: {named: true, template: {%s, volumes: [data]}}}",
 	"web":     "{id: web, %s, replicas: 2, ports: {http: 8080}}",
 }
+
+// With the step "sidecar", db shares its volume with a child that reads it, and that gets each new code of db.
+const (
+	bankSharedDB = "{id: db, %s, volumes: {db: {shared: true}}}"
+	bankSidecar  = "{id: backup, %s, image: backup, volumes: {db: {path: /src, shared: true, read_only: true}}}"
+)
 
 const (
 	bankTenants  = "a,b,c,d,e,f,g,h,i,j,k,l" // enough for waves of three
@@ -74,7 +82,7 @@ func TestRollbacksOfConvertedData(t *testing.T) {
 	t.Logf("judged: %v", judged)
 	rules := []deployRule{ruleNoOlderCode, ruleLastWorking, ruleNoQuestion, ruleMixIsListed, ruleKeptHasRun, ruleUpdateEnds, ruleRestored}
 	if !testing.Short() {
-		rules = append(rules, waveKeepsCode, unreachableKeepsCode)
+		rules = append(rules, waveKeepsCode, unreachableKeepsCode, sharerKeepsCode, ruleReaderGoesBack)
 	}
 	for _, rule := range rules {
 		if judged[rule] == 0 {
@@ -84,7 +92,7 @@ func TestRollbacksOfConvertedData(t *testing.T) {
 }
 
 func TestLevel8GivesOldCodeToConvertedData(t *testing.T) {
-	for _, steps := range []string{"deploy=tenants@tenants/l:exits", "compose deploy=db,web@web:exits"} {
+	for _, steps := range []string{"deploy=tenants@tenants/l:exits", "compose deploy=db,web@web:exits", "compose sidecar deploy=db,web@web:exits"} {
 		for level, want := range map[int]deployRule{8: ruleNoOlderCode, fsm.MaxLevel: ""} {
 			if b := playBank(t, level, strings.Fields(steps), make(map[deployRule]int)); b.broken != want {
 				t.Errorf("at level %d, %q breaks the rule %q, want %q", level, steps, b.broken, want)
@@ -120,6 +128,9 @@ func drawBankSteps(seed uint64) []string {
 		}
 		steps = append(steps, oneOf(r, "settle", "wait=0s", "wait=1s", "wait=3s", "wait=5s", "wait=8s"))
 	}
+	if r.IntN(2) == 0 {
+		steps = slices.Insert(steps, 0, "sidecar")
+	}
 	return steps
 }
 
@@ -127,9 +138,10 @@ func drawBankSteps(seed uint64) []string {
 // newer.
 type bank struct {
 	*world
-	t         *testing.T
-	isCompose bool
-	isStrict  bool // code exits if its data is newer
+	t          *testing.T
+	isCompose  bool
+	hasSidecar bool
+	isStrict   bool // code exits if its data is newer
 
 	file, previousFile map[string]int // the code of each child in the user's files
 	newestCode         int
@@ -159,7 +171,7 @@ type bankWorker struct {
 func playBank(t *testing.T, level int, steps []string, judged map[deployRule]int) *bank {
 	b := &bank{
 		world: newWorld(Config{Nodes: 3, Typical: true}), t: t, judged: judged, workers: make(map[string]*bankWorker),
-		isCompose: slices.Contains(steps, "compose"), isStrict: slices.Contains(steps, "strict"),
+		isCompose: slices.Contains(steps, "compose"), isStrict: slices.Contains(steps, "strict"), hasSidecar: slices.Contains(steps, "sidecar"),
 		file: map[string]int{"db": 1, "queue": 1, "tenants": 1, "web": 1}, newestCode: 1,
 	}
 	b.machine, b.runProgram, b.times.Tick, b.previousFile = fsm.NewAt(level), b.runBankProgram, time.Second, b.file
@@ -183,7 +195,7 @@ func (b *bank) takeStep(step string) {
 		b.runFor(b.delays.Election)
 	}
 	switch name, argument, _ := strings.Cut(step, "="); name {
-	case "compose", "file", "strict", "lenient":
+	case "compose", "file", "strict", "lenient", "sidecar":
 	case "deploy":
 		b.deploy(argument)
 	case "fixed":
@@ -264,12 +276,23 @@ func (b *bank) apply(codes map[string]int) (downgrades []core.Downgrade) {
 	text := fmt.Sprintf("name: bank\nupdate: {min_ready: %v, deadline: %v, per_child: %v}\nchildren:\n", bankMinReady, bankDeadline, b.isCompose)
 	for _, id := range slices.Sorted(maps.Keys(codes)) {
 		keys := fmt.Sprintf(`run: [app, "%d"], env: {SETTING: "%d"}, secrets: {key: bank/key}`, codes[id], b.setting)
-		text += "  - " + fmt.Sprintf(bankChildren[id], keys) + "\n"
+		children := []string{bankChildren[id]}
+		if id == "db" && b.hasSidecar {
+			children = []string{bankSharedDB, bankSidecar}
+		}
+		for _, child := range children {
+			text += "  - " + fmt.Sprintf(child, keys) + "\n"
+		}
 	}
 	file, err := spec.Parse("bank.yaml", []byte(text))
 	if err != nil {
 		b.t.Fatalf("%v\n%s", err, text)
 	}
+	file.EachProgram(func(_ string, p *tree.Program) {
+		if p.Container != nil { // the code of a container is its image
+			p.Container.Folders = []tree.Files{{Arch: "amd64", Digest: fmt.Sprintf("sha256:%064d", codes["db"])}}
+		}
+	})
 	if t := b.readBank(); t != nil {
 		downgrades = t.Downgrades(&file)
 	}
@@ -321,7 +344,7 @@ func (w *bankWorker) isRunning() bool {
 // runBankProgram judges the start of a process, and simulates it.
 func (b *bank) runBankProgram(on *host, p *process, o tree.Order) {
 	code, _ := strconv.Atoi(o.Program.Argv[1])
-	w, hasVolume := b.worker(p.path), len(o.Program.Volumes) > 0
+	w, hasVolume := b.worker(p.path), len(o.Program.Volumes) > 0 && !o.Program.Volumes[0].ReadOnly
 	switch {
 	case !hasVolume:
 	case code < w.last && w.hasFailed && !w.isConfirmed:
@@ -436,6 +459,12 @@ func (b *bank) settle() {
 		}
 		if c.KeptRevision != 0 {
 			b.judge(ruleKeptHasRun, slices.Contains(w.started, code))
+		}
+		if c.Path == "bank/backup" {
+			b.judge(ruleReaderGoesBack, c.KeptRevision == 0)
+		}
+		if c.Path == "bank/db" && b.hasSidecar && c.KeptRevision != 0 {
+			b.judged[sharerKeepsCode]++
 		}
 		serves := w.isRunning() && w.upSince != 0 && b.now > w.upSince+bankMinReady
 		if w.hasServed && b.readPhase() == tree.RolloutReverted && !w.hasFailed {
