@@ -46,7 +46,14 @@ func fromCompose(src *source, d *draft) error {
 	if err != nil {
 		return err
 	}
-	return (&composeProject{Project: project, src: src, d: d}).convertServices()
+	p := &composeProject{Project: project, src: src, d: d}
+	if err := p.convertServices(); err != nil {
+		return err
+	}
+	for _, s := range p.services {
+		s.writeEncryptedValues()
+	}
+	return nil
 }
 
 func (p *composeProject) convertServices() (err error) {

@@ -39,9 +39,9 @@ func (o *outsideValues) mentions(text string) bool {
 }
 
 // encryptWords returns the words of the command from, with a reference to a variable in place of each word that the
-// Compose file does not have.
+// Compose file does not have. A service without an image keeps its words, because its $(NAME) is not expanded (keepTextLiteral).
 func (s *composeService) encryptWords(words []string, from *compose.Value) []string {
-	if !s.p.isFlat() || !from.HasOutsideText() {
+	if !s.c.hasImage() || !from.HasOutsideText() {
 		return words
 	}
 	written := make(map[string]bool)
@@ -90,7 +90,7 @@ func (s *composeService) newOutsideTextRemover() *strings.Replacer {
 
 // hideOutsideText keeps the value of a setting out of messages if it has text that is encrypted. from may be nil.
 func (s *composeService) hideOutsideText(from *setting) {
-	if from != nil && s.p.isFlat() {
+	if from != nil {
 		key, _, _ := strings.Cut(from.Key, ".")
 		from.isPrivate = from.isPrivate || s.Settings.Get(key).HasOutsideText()
 	}

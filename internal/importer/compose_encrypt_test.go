@@ -62,3 +62,21 @@ func TestUnencryptedHookStaysUntilItChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestImportEncryptsValuesFromOutside(t *testing.T) {
+	t.Setenv("SHOP_PW", "hunter2")
+	for keys, want := range map[string]string{
+		"image: a, environment: {A: 'x:$PW@db', B: plain}":      `A: {encrypt: "x:hunter2$(id)@db"} B: plain`,
+		"image: a, environment: [SHOP_PW]":                      "SHOP_PW: {encrypt: hunter2}",
+		"image: a, env_file: .env":                              `PW: {encrypt: "hunter2$(id)"}`,
+		"image: a, command: 'db -p $SHOP_PW'":                   `run: [db, -p, "$(COMPOSE_ARG_1)"] env: COMPOSE_ARG_1: {encrypt: hunter2}`,
+		"image: a, healthcheck: {test: [CMD, ping, $SHOP_PW]}":  `exec: [ping, "$(COMPOSE_ARG_1)"]`,
+		"image: a, post_start: [{command: [tell, $SHOP_PW]}]":   `[tell, "$(COMPOSE_ARG_1)"]`,
+		"command: ./on-the-machine, environment: {A: $SHOP_PW}": "A: {encrypt: hunter2}",
+	} {
+		text := importCompose(t, map[string]string{"compose.yaml": "services: {a: {" + keys + "}}", ".env": "PW='hunter2$(id)'"})
+		if plain := cachedRegexp(`\{encrypt: .*?\}`).ReplaceAllString(text, ""); !strings.Contains(text, want) || strings.Contains(plain, "hunter2") {
+			t.Errorf("want %s for %s, got\n%s", want, keys, text)
+		}
+	}
+}

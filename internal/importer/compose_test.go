@@ -61,9 +61,9 @@ func TestComposeEnvFileIsCopiedOnlyIfANodeWouldMisreadIt(t *testing.T) {
 		{"A: b", kept},
 		{"OWN=theirs # note\nA=b", kept},
 		{"SHOP_PROXY", kept},
-		{"SHOP_HOST", "SHOP_HOST: db"},
-		{"SHOP_HOST=own\nA=$SHOP_HOST", "SHOP_HOST: own A: db"},
-		{"A=${SHOP_HOST:?}", "A: db"},
+		{"SHOP_HOST", "SHOP_HOST: {encrypt: db}"},
+		{"SHOP_HOST=own\nA=$SHOP_HOST", "SHOP_HOST: {encrypt: own} A: {encrypt: db}"},
+		{"A=${SHOP_HOST:?}", "A: {encrypt: db}"},
 		{"A=b\nB='c", "api.env: line 2: the quote"},
 	} {
 		text := importCompose(t, map[string]string{
@@ -76,7 +76,7 @@ func TestComposeEnvFileIsCopiedOnlyIfANodeWouldMisreadIt(t *testing.T) {
 }
 
 func TestRawEnvFileIsCopiedOnlyIfANodeWouldMisreadIt(t *testing.T) {
-	for line, want := range map[string]string{"A=b$c#d": "env_file: - DIR/api.env env_format: plain", `A="b"`: `env: A: '"b"'`} {
+	for line, want := range map[string]string{"A=b$c#d": "env_file: - DIR/api.env env_format: plain", `A="b"`: `env: A: {encrypt: '"b"'}`} {
 		text := importCompose(t, map[string]string{"compose.yaml": "services: {a: {command: app, env_file: [{path: api.env, format: raw}]}}", "api.env": line})
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q for %q, got\n%s", want, line, text)
