@@ -117,7 +117,7 @@ func (t *TLS) encryptDialed(nc net.Conn) (handshakeConn, error) {
 	if err != nil {
 		return handshakeConn{}, err
 	}
-	return runTLSHandshake(tls.Client(nc, cfg))
+	return runTLSHandshake(tls.Client(netconn.WithBatching(nc), cfg))
 }
 
 // encryptAccepted runs the mux's side of TLS.

@@ -6,6 +6,8 @@ import (
 	"net"
 	"slices"
 	"testing"
+
+	"github.com/selfware/selfware/internal/base/netconn"
 )
 
 // inRecords writes as TLS does.
@@ -14,7 +16,7 @@ type inRecords struct{ net.Conn }
 func (c inRecords) NetConn() net.Conn { return c.Conn }
 
 func (c inRecords) Write(b []byte) (int, error) {
-	for record := range slices.Chunk(b, maxTLSRecord) {
+	for record := range slices.Chunk(b, netconn.MaxTLSRecord) {
 		if _, err := c.Conn.Write(record); err != nil {
 			return 0, err
 		}
@@ -24,11 +26,11 @@ func (c inRecords) Write(b []byte) (int, error) {
 
 func TestFrameIsOneWrite(t *testing.T) {
 	near, far := net.Pipe() // a read gets no more than one write
-	tunnel := newTunnel(t.Context(), inRecords{&batchConn{Conn: near}}, nil, nil)
+	tunnel := newTunnel(t.Context(), inRecords{netconn.WithBatching(near)}, nil, nil)
 	c := tunnel.openChannel()
 	c.credit = maxWindow
 	p, got, sent := allocPiece(maxPiece), make([]byte, 2*maxPiece), make(chan error, 1)
-	for i, size := range []int{maxPiece, smallPiece + 1, maxTLSRecord} {
+	for i, size := range []int{maxPiece, smallPiece + 1, netconn.MaxTLSRecord} {
 		p.n = copy(p.payloadBuffer(), bytes.Repeat([]byte{byte(i)}, size))
 		go func() { sent <- c.writePiece(p) }()
 		if n, err := far.Read(got); err != nil || !bytes.Equal(got[frameHeader:n], p.data()) || <-sent != nil {

@@ -41,7 +41,7 @@ func newRawConn(conn net.Conn) *rawConn {
 // returns conn unchanged if conn is not a socket.
 func wrapTunnelConn(conn net.Conn) net.Conn {
 	if c := newRawConn(conn); c != nil {
-		return &batchConn{Conn: &readAheadConn{rawConn: c}}
+		return netconn.WithBatching(&readAheadConn{rawConn: c})
 	}
 	return conn
 }

@@ -22,9 +22,8 @@ const (
 
 // tunnel is a connection to another relay, with a channel for each client.
 type tunnel struct {
-	conn    net.Conn
-	batcher *batchConn // the connection below conn; nil unless that is a socket
-	ctx     context.Context
+	conn net.Conn
+	ctx  context.Context
 	// cut closes conn. The end of the context that was passed to newTunnel does the same.
 	cut context.CancelFunc
 	// serve is called for each channel that the other relay opens, and must not block. It is nil if this
@@ -50,7 +49,6 @@ func newTunnel(ctx context.Context, conn net.Conn, grown *atomic.Int64, serve fu
 		conn: conn, serve: serve, grown: grown,
 		turn: make(chan struct{}, 1), posted: make(chan struct{}, 1), channels: make(map[uint32]*channel),
 	}
-	t.batcher, _ = netconn.Innermost(conn).(*batchConn)
 	t.ctx, t.cut = context.WithCancel(ctx)
 	context.AfterFunc(t.ctx, func() {
 		netconn.Innermost(conn).Close() // first, or TLS would block while it sends its close alert
@@ -87,7 +85,7 @@ func (t *tunnel) readFrames() {
 			return
 		case opened != nil:
 			t.serve(opened)
-		case p != nil && f.n > maxTLSRecord:
+		case p != nil && f.n > netconn.MaxTLSRecord:
 			runtime.Gosched() // let the reader forward the data while it is in the CPU cache
 		}
 	}
@@ -213,7 +211,7 @@ func (t *tunnel) writeOutbox() {
 func (t *tunnel) mayGetMoreFrames() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return len(t.channels) > 1 && len(t.outbox) < maxTLSRecord
+	return len(t.channels) > 1 && len(t.outbox) < netconn.MaxTLSRecord
 }
 
 // flushOutbox writes the outbox, and then a frame of the channel ch. It writes nothing if ch was cut
@@ -239,10 +237,8 @@ func (t *tunnel) flushOutbox(ch *channel, frame []byte) (err error) {
 }
 
 func (t *tunnel) writeFrames(frames []byte) (err error) {
-	if t.batcher != nil && len(frames) > maxTLSRecord {
-		err = t.batcher.writeBatched(t.conn, frames)
-	} else if len(frames) > 0 {
-		_, err = t.conn.Write(frames)
+	if len(frames) > 0 {
+		_, err = netconn.WriteBatched(t.conn, frames)
 	}
 	return err
 }

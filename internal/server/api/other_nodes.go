@@ -54,7 +54,7 @@ func newNodeTransport(dial func(ctx context.Context, network, addr string) (net.
 type dialedConn struct{ net.Conn }
 
 // Write implements net.Conn.
-func (c *dialedConn) Write(p []byte) (int, error) { return netconn.WriteCorked(c.Conn, p) }
+func (c *dialedConn) Write(p []byte) (int, error) { return netconn.WriteBatched(c.Conn, p) }
 
 // Close closes the connection without waiting for the other node to read.
 func (c *dialedConn) Close() error {
