@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/decide/volumestatus"
 	"github.com/selfware/selfware/internal/storage/restic"
 	"github.com/selfware/selfware/internal/wire/storereport"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file searches the repositories of new volumes for snapshots of earlier volumes with the same names, as after the loss
@@ -31,6 +32,22 @@ type backupSearches struct {
 	slots chan struct{}
 	mu    sync.Mutex
 	bySet map[string]*backupSearch
+	// waiting has the listings that have not begun yet.
+	waiting map[listingKey]*sharedListing
+}
+
+// listingKey is the same for the instances of a pool.
+type listingKey struct {
+	tree     string
+	settings *tree.Backup
+}
+
+// sharedListing is one run of restic for all searches that have asked before it began.
+type sharedListing struct {
+	// done is closed when backups and err are set.
+	done    chan struct{}
+	backups [][]restic.Snapshot
+	err     error
 }
 
 // backupSearch is the search for the new volumes of one set.
@@ -132,24 +149,52 @@ func (t *term) repeatSearch(ctx context.Context, search *backupSearch) {
 
 // findEarlierBackup returns the snapshots of earlier volumes for the first new volume that has any, or nil.
 func (t *term) findEarlierBackup(ctx context.Context, search *backupSearch) (*storereport.EarlierBackup, error) {
+	listing := t.joinListing(search.volumes[0].Name, search.set.Settings)
 	select {
-	case t.searches.slots <- struct{}{}:
-		defer func() { <-t.searches.slots }()
+	case <-listing.done:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, searchTimeout, errors.New("the repository has not answered in time"))
-	defer cancel()
-	repository, nodes := t.c.findRepositoryReaders(search.set.Settings)
-	repository.MayBeMissing = true
-	backups, err := t.c.listSnapshotsOn(ctx, nodes, search.volumes[0].Name, repository)
 	for _, volume := range search.volumes {
-		snapshots := slices.DeleteFunc(slices.Concat(backups...), func(s restic.Snapshot) bool { return s.Volume != volume.Name })
+		snapshots := slices.DeleteFunc(slices.Concat(listing.backups...), func(s restic.Snapshot) bool { return s.Volume != volume.Name })
 		if candidates := listCandidates(snapshots, t.c.FindOtherVolumes(volume.Name, snapshots)); len(candidates) > 0 {
 			return &storereport.EarlierBackup{Volume: volume.Name, Candidates: candidates}, nil
 		}
 	}
-	return nil, err
+	return nil, listing.err
+}
+
+// joinListing returns a listing of the backups of a volume's tree that begins after this call.
+func (t *term) joinListing(volume string, settings *tree.Backup) *sharedListing {
+	t.searches.mu.Lock()
+	defer t.searches.mu.Unlock()
+	key := listingKey{tree.TreeName(volume), settings}
+	if t.searches.waiting[key] == nil {
+		listing := &sharedListing{done: make(chan struct{})}
+		t.searches.waiting[key] = listing
+		t.wg.Go(func() {
+			defer close(listing.done)
+			listing.backups, listing.err = t.runListing(key, volume)
+		})
+	}
+	return t.searches.waiting[key]
+}
+
+func (t *term) runListing(key listingKey, volume string) ([][]restic.Snapshot, error) {
+	select {
+	case t.searches.slots <- struct{}{}:
+		defer func() { <-t.searches.slots }()
+	case <-t.ctx.Done():
+		return nil, t.ctx.Err()
+	}
+	t.searches.mu.Lock()
+	delete(t.searches.waiting, key)
+	t.searches.mu.Unlock()
+	ctx, cancel := context.WithTimeoutCause(t.ctx, searchTimeout, errors.New("the repository has not answered in time"))
+	defer cancel()
+	repository, nodes := t.c.findRepositoryReaders(key.settings)
+	repository.MayBeMissing = true
+	return t.c.listSnapshotsOn(ctx, nodes, volume, repository)
 }
 
 // listCandidates returns the last snapshot of each earlier volume, in the order of their first snapshots.

@@ -78,7 +78,7 @@ func newTerm(ctx context.Context, c *Coordinator, number uint64) *term {
 		surveySlots: make(chan struct{}, maxSurveys), verifier: verifier{slot: make(chan struct{}, 1)},
 		steps:    transferSteps{submitting: make(map[uint64]bool), imports: make(map[string]*ownedImport)},
 		releases: releaseTable{homeWasAway: make(map[uint64]bool)},
-		searches: backupSearches{slots: make(chan struct{}, maxSearches)},
+		searches: backupSearches{slots: make(chan struct{}, maxSearches), waiting: make(map[listingKey]*sharedListing)},
 		erasers:  eraserTable{byPlace: make(map[eraserKey]*eraser)},
 		scanner:  newScanner(c.cfg.Cluster.Machine()), links: make(map[string]*link), candidates: make(map[string]time.Time),
 	}
