@@ -93,7 +93,7 @@ app_row() {
 		"$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring
 		etcd-server etcd-client" \
 		"$cluster $processes $commands $images $importer internal/relay examples internal/test/daemontest internal/test/wordpress
-		docs/guides/replicated-services.md" \
+		docs/guides" \
 		run_make test-app "${@:3}"
 }
 turn=2 app_row orders 12 ONLY=.

@@ -108,7 +108,7 @@ func TestGapsAsProved(t *testing.T) {
 }
 
 // TestGapsAsMeasured compares the simulation with what bench measured on real processes (rows c
-// and g of docs/internals/benchmarks.md): the median with typical delays matches within 5 percent or
+// and g, also with the profile fast): the median with typical delays matches within 5 percent or
 // 100 ms, and the worst measured gap is not longer than with the worst delays. The 100 ms are for the
 // profile fast, whose measured median differs by more than 5 percent between two runs of bench.
 func TestGapsAsMeasured(t *testing.T) {

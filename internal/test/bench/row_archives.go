@@ -112,9 +112,10 @@ func (l *lab) measureExportInUse(ctx context.Context, c *realCluster) error {
 		}
 		exports, creations = append(exports, exported), append(creations, created)
 	}
+	const cause = "The node copies the files before it packs them, so that the archive shows one moment and the child pauses only briefly."
 	l.addResult(Result{
 		Row: "x5", What: fmt.Sprintf("export of %d files with %s that are in use", largeFiles, b.describe()), Unit: "ms", Floor: tarFloor,
-		Bare: summarize(creations), Ours: summarize(exports), goal: goal{stat: byMedian, maxRatio: 2.5}, // the node first makes a copy
+		Bare: summarize(creations), Ours: summarize(exports), goal: goal{stat: byMedian, maxRatio: 2.5, cause: cause},
 	})
 	return nil
 }

@@ -47,9 +47,10 @@ func (l *lab) rowScrape(ctx context.Context) error {
 		Row: "s", What: "scrape of 10,000 children in 100 trees", Unit: "ms", Floor: "a tenth of the trees",
 		Bare: summarize(small), Ours: summarize(calm), goal: goal{stat: byMedian, maxRatio: linearGrowth},
 	})
+	const cause = "Half of the time goes to reading the history of each crashed child, for the list of problems."
 	l.addResult(Result{
 		Row: "s", What: "scrape after all have crashed", Unit: "ms", Floor: "after all have crashed: the line above",
-		Bare: summarize(calm), Ours: summarize(crashed), goal: goal{stat: byMedian, maxRatio: nearFloor},
+		Bare: summarize(calm), Ours: summarize(crashed), goal: goal{stat: byMedian, maxRatio: nearFloor, cause: cause},
 	})
 	return nil
 }

@@ -47,8 +47,9 @@ func (l *lab) rowRequests(ctx context.Context) error {
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		l.reportRequests("a GET", gets, routeOneRelay, goal{stat: byMedian, maxRatio: 0.7})
-		l.reportRequests("a GET through another node", gets, routeTwoRelays, goal{stat: byMedian, maxRatio: 0.85})
+		const cause = "A third of the time goes to system calls on the sockets, a tenth to Go's collector, and most of the rest to net/http."
+		l.reportRequests("a GET", gets, routeOneRelay, goal{stat: byMedian, maxRatio: 0.7, cause: cause})
+		l.reportRequests("a GET through another node", gets, routeTwoRelays, goal{stat: byMedian, maxRatio: 0.85, cause: "The request also passes a second relay, and is encrypted on the way."})
 		l.reportRequests("a POST", posts, routeOneRelay, goal{stat: byMedian, maxRatio: 2.2})
 		return nil
 	})
