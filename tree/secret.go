@@ -135,17 +135,22 @@ func (sh Shape) setSecretVersions(children []ChildSpec) (all []ChildSpec, differ
 	return all, true
 }
 
-// EachProgram visits the programs of all workers, in the order of the file.
-func (s *Spec) EachProgram(visit func(path string, p *Program)) {
+// EachWorker visits all workers, in the order of the file.
+func (s *Spec) EachWorker(visit func(path string, c *ChildSpec)) {
 	var walk func(parent string, children []ChildSpec)
 	walk = func(parent string, children []ChildSpec) {
 		for i := range children {
-			path := parent + "/" + children[i].ID
-			if p := children[i].Program; p != nil {
-				visit(path, p)
+			c, path := &children[i], parent+"/"+children[i].ID
+			if c.Program != nil {
+				visit(path, c)
 			}
-			walk(path, children[i].Children)
+			walk(path, c.Children)
 		}
 	}
 	walk(s.Name, s.Children)
+}
+
+// EachProgram visits the programs of all workers, in the order of the file.
+func (s *Spec) EachProgram(visit func(path string, p *Program)) {
+	s.EachWorker(func(path string, c *ChildSpec) { visit(path, c.Program) })
 }

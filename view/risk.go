@@ -25,8 +25,3 @@ func FormatConfirmation(risks []Risk) string {
 	}
 	return strings.Join(ids, ".")
 }
-
-// IsConfirmedBy reports whether a value of the parameter confirm accepts the risk.
-func (r Risk) IsConfirmedBy(confirmation string) bool {
-	return strings.Contains("."+confirmation+".", "."+r.ID+".")
-}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 // convertNetworks converts a project with the services a, b and c, which have these keys.
@@ -45,7 +46,7 @@ func TestNetworksAreHonoured(t *testing.T) {
 		{"x: {internal: true}", [3]string{onX + ", x-selfware: {schedule: '@daily'}", onX + ", ports: ['81:81']", "network_mode: host"}, "ab c"},
 	} {
 		s := convertNetworks(t, c.networks, c.keys)
-		reach := tree.Reach{s.Memberships()}
+		reach := netreach.Reach{netreach.MembershipsOf(&s)}
 		var got []string
 		for _, way := range strings.Fields("ab ac bc a b c") {
 			if len(way) == 2 && reach.Connects("shop/"+way[:1], "shop/"+way[1:]) || len(way) == 1 && reach.LeadsOutside("shop/"+way) {

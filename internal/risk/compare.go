@@ -97,7 +97,7 @@ func newComparer(c Comparison, advice Advisor) *comparer {
 	l := &comparer{Comparison: c, advice: advice, isAmbiguous: make(map[string]bool), volumeExists: c.indexVolumes()}
 	for _, t := range []tree.Spec{c.Running, c.Next} {
 		isSeen := make(map[string]bool)
-		eachWorker(t.Name, t.Children, func(_ string, w *tree.ChildSpec) {
+		t.EachWorker(func(_ string, w *tree.ChildSpec) {
 			l.isAmbiguous[w.ID] = l.isAmbiguous[w.ID] || isSeen[w.ID]
 			isSeen[w.ID] = true
 		})
@@ -151,16 +151,6 @@ func (l *comparer) nameWorker(path string) string {
 
 func (l *comparer) indexWorkers(t tree.Spec) map[string]*tree.ChildSpec {
 	workers := make(map[string]*tree.ChildSpec)
-	eachWorker(t.Name, t.Children, func(path string, w *tree.ChildSpec) { workers[l.nameWorker(path)] = w })
+	t.EachWorker(func(path string, w *tree.ChildSpec) { workers[l.nameWorker(path)] = w })
 	return workers
-}
-
-func eachWorker(parent string, children []tree.ChildSpec, visit func(path string, w *tree.ChildSpec)) {
-	for i := range children {
-		path := parent + "/" + children[i].ID
-		if children[i].Program != nil {
-			visit(path, &children[i])
-		}
-		eachWorker(path, children[i].Children, visit)
-	}
 }

@@ -3,6 +3,8 @@ package risk
 import (
 	"maps"
 	"slices"
+
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 // This file finds the containers that lose the protection of their networks. Naming another network in a worker is not a
@@ -15,7 +17,7 @@ func (l *comparer) addOpenedNetworks(name string) {
 	if old == nil || len(l.Running.Networks) == 0 {
 		return
 	}
-	was, is := l.Running.MembershipOf(old), l.Next.MembershipOf(now)
+	was, is := netreach.MembershipOf(&l.Running, old), netreach.MembershipOf(&l.Next, now)
 	if was.IsInternal && !is.IsInternal {
 		l.risks.AddHarmful(NetworkOpened, name+" begins to reach the outside", "keep it only on `networks` with `internal: true`")
 	}
@@ -24,8 +26,8 @@ func (l *comparer) addOpenedNetworks(name string) {
 	}
 	for _, other := range slices.Sorted(maps.Keys(l.after)) {
 		running := l.runningWorker(other)
-		wasApart := running != nil && !was.SharesNetworkWith(l.Running.MembershipOf(running))
-		if other != name && wasApart && is.SharesNetworkWith(l.Next.MembershipOf(l.after[other])) {
+		wasApart := running != nil && !was.SharesNetworkWith(netreach.MembershipOf(&l.Running, running))
+		if other != name && wasApart && is.SharesNetworkWith(netreach.MembershipOf(&l.Next, l.after[other])) {
 			l.risks.AddHarmful(NetworkOpened, name+" loses its networks, so it and "+other+" begin to reach each other", "keep the `networks` of "+name)
 			return
 		}

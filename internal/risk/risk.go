@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/view"
 )
@@ -76,4 +77,9 @@ func (l List) Shorten() List {
 func hashOf(a, b string) string {
 	sum := sha256.Sum256([]byte(a + "\x00" + b))
 	return hex.EncodeToString(sum[:6])
+}
+
+// IsConfirmed reports whether a value of the parameter confirm accepts a risk. view.FormatConfirmation writes that value.
+func IsConfirmed(r view.Risk, confirmation string) bool {
+	return strings.Contains("."+confirmation+".", "."+r.ID+".")
 }

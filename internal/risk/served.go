@@ -17,7 +17,7 @@ import (
 // volumes have no backup. A tree without these is how a new cluster learns of the repositories that it restores from.
 func ServesData(t tree.Spec) (serves bool) {
 	backups := t.BackupsByVolume()
-	eachWorker(t.Name, t.Children, func(_ string, w *tree.ChildSpec) {
+	t.EachWorker(func(_ string, w *tree.ChildSpec) {
 		hasBackup := len(w.Program.Volumes) > 0 && backups[w.Program.Volumes[0].Name] != nil
 		isPublished := slices.ContainsFunc(w.Program.Ports, func(port tree.Port) bool { return port.Publish != 0 })
 		serves = serves || !hasBackup || isPublished || len(w.Sites) > 0
@@ -59,5 +59,5 @@ func ListEmptyVolumes(treeName string, newlyServed []string, found apitype.Backu
 // AreEmptyVolumesConfirmed reports whether a confirmation accepts whatever ListEmptyVolumes returns for a tree. The search can then
 // be left out.
 func AreEmptyVolumesConfirmed(treeName, confirmation string) bool {
-	return ListEmptyVolumes(treeName, nil, apitype.Backups{Faults: []string{""}})[0].IsConfirmedBy(confirmation)
+	return IsConfirmed(ListEmptyVolumes(treeName, nil, apitype.Backups{Faults: []string{""}})[0], confirmation)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 // This file says which networks are in force. A change of networks restarts nothing. But workers of several revisions run side by
@@ -14,12 +15,12 @@ import (
 const maxEarlierNetworks = 8
 
 // Reach returns what the containers of the tree may reach. The caller must not change the result.
-func (t *Tree) Reach() tree.Reach {
+func (t *Tree) Reach() netreach.Reach {
 	spec, earlier := &t.nodes.spec, t.updates.rollout.earlierNetworks()
-	if len(earlier) == 0 && !spec.SeparatesContainers() {
+	if len(earlier) == 0 && !netreach.SeparatesContainers(spec) {
 		return nil
 	}
-	current := spec.Memberships()
+	current := netreach.MembershipsOf(spec)
 	for _, n := range t.nodes.leavingNodes() { // a removed worker may need its peers in order to stop
 		if _, isKnown := current.Find(n.path); isKnown || !n.isWorker() {
 			continue
@@ -28,13 +29,13 @@ func (t *Tree) Reach() tree.Reach {
 		if n.spec.ID == "" {
 			owner = path.Dir(n.path)
 		}
-		current[owner] = spec.MembershipOf(n.spec)
+		current[owner] = netreach.MembershipOf(spec, n.spec)
 	}
-	return append(tree.Reach{current}, earlier...)
+	return append(netreach.Reach{current}, earlier...)
 }
 
 // earlierNetworks returns the networks of the earlier revisions that are still in force. r may be nil.
-func (r *rollout) earlierNetworks() []tree.Memberships {
+func (r *rollout) earlierNetworks() []netreach.Memberships {
 	if !r.isActive() {
 		return nil
 	}
@@ -42,15 +43,15 @@ func (r *rollout) earlierNetworks() []tree.Memberships {
 }
 
 // networksToKeep returns rollout.Networks for a rollout from current to next that replaces r. r may be nil.
-func (r *rollout) networksToKeep(current, next *tree.Spec) []tree.Memberships {
+func (r *rollout) networksToKeep(current, next *tree.Spec) []netreach.Memberships {
 	kept := slices.Clone(r.earlierNetworks())
-	if len(kept) == 0 && !current.SeparatesContainers() && !next.SeparatesContainers() {
+	if len(kept) == 0 && !netreach.SeparatesContainers(current) && !netreach.SeparatesContainers(next) {
 		return nil
 	}
-	if now := current.Memberships(); !slices.ContainsFunc(kept, now.Equal) {
+	if now := netreach.MembershipsOf(current); !slices.ContainsFunc(kept, now.Equal) {
 		kept = append(kept, now)
 	}
-	kept = slices.DeleteFunc(kept, next.Memberships().Equal)
+	kept = slices.DeleteFunc(kept, netreach.MembershipsOf(next).Equal)
 	if len(kept) > maxEarlierNetworks {
 		kept = slices.Delete(kept, 1, 2) // the first is the revision to which a rollback returns
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 // This file is about rolling updates. An Edit updates every worker whose program, placement or
@@ -118,7 +119,7 @@ type rollout struct {
 	// never modified.
 	Passed map[string]int `json:"passed,omitempty" level:"9"`
 	// Networks has the networks of the earlier revisions that are still in force (networks.go). It is replaced, never modified.
-	Networks []tree.Memberships `json:"networks,omitempty" level:"9"`
+	Networks []netreach.Memberships `json:"networks,omitempty" level:"9"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.

@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/wire/netmap"
-	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 func TestSeparationFollowsNetworksAndContainers(t *testing.T) {
 	withNetworkOfDB := func(name string) netmap.Networks {
-		return netmap.Networks{"shop": {tree.Memberships{"shop/app": {Shared: []string{"front", "own"}}, "shop/db": {Shared: []string{name}}}}}
+		return netmap.Networks{"shop": {netreach.Memberships{"shop/app": {Shared: []string{"front", "own"}}, "shop/db": {Shared: []string{name}}}}}
 	}
 	app, db := netip.MustParseAddr("10.208.0.1"), netip.MustParseAddr("10.208.0.2")
 	both := map[netip.Addr]string{app: "shop/app", db: "shop/db"}

@@ -39,7 +39,7 @@ func takeConfirmation(r *http.Request) string {
 // its confirmation is complete.
 func checkConfirmed(ctx context.Context, risks risk.List) error {
 	risks = risks.KeepHarmful().Shorten()
-	if !slices.ContainsFunc(risks, func(r view.Risk) bool { return !r.IsConfirmedBy(requestInfoOf(ctx).confirmation) }) {
+	if !slices.ContainsFunc(risks, func(r view.Risk) bool { return !risk.IsConfirmed(r, requestInfoOf(ctx).confirmation) }) {
 		return nil
 	}
 	lines := []string{"this can lose data or open something, so " + textutil.NothingWasDone + ":"}

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/base/textutil"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 // maxNetworkNotes limits the notes about networks, and the workers that one note names.
@@ -17,14 +18,14 @@ const maxNetworkNotes = 10
 // networkNotes says what the containers of a running tree will no longer reach. The diff does not show that, and nothing restarts.
 func networkNotes(v fsm.View, next *tree.Spec) []string {
 	t := v.Tree(next.Name)
-	if t == nil || t.IsDeleted() || !next.SeparatesContainers() {
+	if t == nil || t.IsDeleted() || !netreach.SeparatesContainers(next) {
 		return nil
 	}
 	return describeLostReach(new(t.Spec()), next)
 }
 
 func describeLostReach(running, next *tree.Spec) (notes []string) {
-	before, after := running.Memberships(), next.Memberships()
+	before, after := netreach.MembershipsOf(running), netreach.MembershipsOf(next)
 	if before.Equal(after) {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 func TestPlanSaysWhatNetworksCutOff(t *testing.T) {
@@ -29,7 +30,7 @@ func TestPlanSaysThatNamesAreKeptApart(t *testing.T) {
 	running := &tree.Spec{Name: "saas", Children: []tree.ChildSpec{pool}}
 	next := &tree.Spec{Name: "saas", HasLevel9Rules: true, Children: running.Children}
 	want := "an instance of saas/tenants will no longer reach the instances with other names in tenants; if it must, give their network `across_names: true`"
-	if got := describeLostReach(running, next); !next.SeparatesContainers() || !slices.Equal(got, []string{want}) {
+	if got := describeLostReach(running, next); !netreach.SeparatesContainers(next) || !slices.Equal(got, []string{want}) {
 		t.Errorf("got %q", got)
 	}
 	next.Networks = map[string]tree.Network{tree.DefaultNetwork: {AcrossNames: true}}

@@ -31,6 +31,7 @@ var pure = []pureRule{
 	{folder: "internal/base/dependency"},
 	{folder: "internal/treeinfo/twins"},
 	{folder: "tree/message"},
+	{folder: "tree/netreach"},
 	{folder: "tree/rtsignal"},
 	{folder: "internal/base/cronstep"},
 	{folder: "internal/syntax/expand"},

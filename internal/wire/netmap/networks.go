@@ -7,15 +7,16 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 // This file applies the networks of trees to containers and their addresses (P42).
 
-// Networks has the tree.Reach of each tree that separates its containers, by its name. A value is never modified once it is shared.
-type Networks map[string]tree.Reach
+// Networks has the netreach.Reach of each tree that separates its containers, by its name. A value is never modified once it is shared.
+type Networks map[string]netreach.Reach
 
 // Equal reports whether two values say the same.
-func (n Networks) Equal(other Networks) bool { return maps.EqualFunc(n, other, tree.Reach.Equal) }
+func (n Networks) Equal(other Networks) bool { return maps.EqualFunc(n, other, netreach.Reach.Equal) }
 
 // Hides reports whether the container with the path client must not resolve or reach server, because they belong to one tree
 // and no network connects them. server is the path of a child or an instance.
@@ -50,7 +51,7 @@ func (n Networks) Separate(containers map[netip.Addr]string) Separation {
 		number  uint32
 		example string // the path of one of its containers
 	}
-	numbers := make(map[[2]string]uint32) // by tree and tree.Reach.ClassOf
+	numbers := make(map[[2]string]uint32) // by tree and netreach.Reach.ClassOf
 	classes := make(map[string][]class)   // by tree
 	for _, addr := range slices.SortedFunc(maps.Keys(containers), netip.Addr.Compare) {
 		path := containers[addr]

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/netreach"
 )
 
 // newSeparatedDirectory returns a node with one container for each path. The container with index i has 10.208.0.i.
@@ -23,7 +24,7 @@ func newSeparatedDirectory(paths ...string) *Directory {
 	}
 	shop.Children[0].Program.Ports = []tree.Port{{Name: "sql"}, {Name: "stats"}}
 	shop.Children[1].Program.Uses = map[string]string{"DB": "shop/db"}
-	d := &Directory{Networks: Networks{"shop": {shop.Memberships()}}, Services: map[string]netip.Addr{"shop/db": addr("198.18.0.1")}}
+	d := &Directory{Networks: Networks{"shop": {netreach.MembershipsOf(&shop)}}, Services: map[string]netip.Addr{"shop/db": addr("198.18.0.1")}}
 	for i, path := range paths {
 		own := netip.AddrFrom4([4]byte{10, 208, 0, byte(i)})
 		d.Local = append(d.Local, Container{Path: path, Addr: own, Hosts: map[string]string{"sql": "shop/db", "mail": "blog/mail"}})
@@ -111,7 +112,7 @@ func newPoolsDirectory(hasLevel9Rules bool, paths ...string) *Directory {
 			pool("room", "blog/mail", "default", "peers"), pool("shard", "saas/shard"), pool("report", "saas/db"),
 		},
 	}
-	d := &Directory{Networks: Networks{"saas": {saas.Memberships()}}}
+	d := &Directory{Networks: Networks{"saas": {netreach.MembershipsOf(&saas)}}}
 	for i, path := range paths {
 		d.Local = append(d.Local, Container{Path: "saas/" + path, Addr: netip.AddrFrom4([4]byte{10, 208, byte(i >> 8), byte(i)})})
 	}
