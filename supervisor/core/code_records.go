@@ -161,18 +161,7 @@ type volumeOwners map[string]volumeOwner
 // belongs to the only worker that may write to it, so it has no owner if a child with instances may write to it.
 func ownersOf(s *tree.Spec) volumeOwners {
 	owners := make(volumeOwners)
-	owners.addChildren(s.Name, s.Children)
-	return owners
-}
-
-func (owners volumeOwners) addChildren(parent string, children []tree.ChildSpec) {
-	for i := range children {
-		c := &children[i]
-		path := parent + "/" + c.ID
-		owners.addChildren(path, c.Children)
-		if c.Program == nil {
-			continue
-		}
+	s.EachWorker(func(path string, c *tree.ChildSpec) {
 		for _, v := range c.Program.Volumes {
 			switch other, hasWriter := owners[v.Name]; {
 			case v.Shared && v.ReadOnly:
@@ -182,7 +171,8 @@ func (owners volumeOwners) addChildren(parent string, children []tree.ChildSpec)
 				owners[v.Name] = volumeOwner{path, c.Program}
 			}
 		}
-	}
+	})
+	return owners
 }
 
 // of returns the owner of the volume with a full name, or the zero value.
