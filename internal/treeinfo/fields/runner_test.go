@@ -14,7 +14,7 @@ import (
 // handledBeforeTheRunner has the fields of tree.Program that have no field of the same name in runner.Spec.
 var handledBeforeTheRunner = []string{
 	// The agent turns these into other fields of runner.Spec.
-	"ExpandEnv", "FillsInstance", "SecretEnv", "JobRun", "Ports", "Uses", "Files", "Volumes", "Scratch",
+	"ExpandEnv", "FillsInstance", "SecretEnv", "JobRun", "Uses", "Files", "Volumes", "Scratch",
 	"BeforeStart", "AfterStart", "BeforeStop", "AfterStop", "Reload", "WatchFiles",
 	// The runner does not need these to start a process.
 	"Func", "EncryptEnv", "OnSecret", "SecretVersion", "Mirror", "Idle",
