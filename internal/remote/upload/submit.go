@@ -102,7 +102,8 @@ func (d *Deploy) Plans(ctx context.Context) ([]apitype.Plan, error) {
 	for _, m := range p.Errors {
 		mistakes = append(mistakes, textutil.JoinClauses(strings.TrimPrefix(m.Path+": "+m.Message, ": "), m.Hint))
 	}
-	return nil, errors.New("the leader does not accept the tree file:\n" + strings.Join(mistakes, "\n"))
+	return nil, errors.New("the leader does not accept the tree file, probably because it has another version than this command:\n" +
+		strings.Join(mistakes, "\n") + "\nfinish the upgrade of the cluster, or use the command of the leader's version")
 }
 
 // FetchPlans returns the plan of each tree file, or nil and an error.
