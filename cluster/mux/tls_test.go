@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 )
 
@@ -17,7 +18,7 @@ type wire struct {
 
 	mu    sync.Mutex
 	seen  bytes.Buffer
-	noTLS bool
+	noTLS atomic.Bool
 }
 
 // tlsRecord is the first byte of a TLS connection.
@@ -41,7 +42,7 @@ func newWire(t *testing.T, to string) *wire {
 func (w *wire) pass(near net.Conn) {
 	defer near.Close()
 	first := make([]byte, 1)
-	if _, err := io.ReadFull(near, first); err != nil || w.noTLS && first[0] == tlsRecord {
+	if _, err := io.ReadFull(near, first); err != nil || w.noTLS.Load() && first[0] == tlsRecord {
 		return
 	}
 	far, err := net.Dial("tcp", w.to)
@@ -102,7 +103,7 @@ func TestNothingIsReadable(t *testing.T) {
 func TestNoWayBackToClear(t *testing.T) {
 	m := startMux(t, Config{Listener: listenTCP(t), Self: ident("server"), TLS: new(TLS)})
 	w := newWire(t, m.Listener(Session).Addr().String())
-	w.noTLS = true
+	w.noTLS.Store(true)
 	d := &Dialer{Self: ident("client"), TLS: new(TLS)}
 	if _, err := d.DialPurpose(t.Context(), w.Addr().String(), Session); !errors.Is(err, ErrHungUp) {
 		t.Errorf("got %v", err)
