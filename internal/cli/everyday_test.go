@@ -18,7 +18,7 @@ import (
 // expect runs a command, and checks its exit code and that its output matches a regular expression.
 func (l live) expect(t *testing.T, line string, code int, pattern string) {
 	t.Helper()
-	r := runBinary(t, l.dir, "a value", append(strings.Fields(line), "--data", l.data)...)
+	r := runBinary(t, l.dir, "a value", l.argumentsOf(line)...)
 	t.Logf("$ %s\n%s%s", line, r.out, r.err)
 	if r.code != code || !regexp.MustCompile(pattern).MatchString(r.out+r.err) {
 		t.Errorf("%s: exit code %d; want %d and %q", line, r.code, code, pattern)
@@ -203,4 +203,14 @@ children:
 	}
 	l.expect(t, "secret set lab/db", 0, `^secret lab/db is unchanged; nothing restarts\n$`)
 	l.expect(t, "secret set lab/db=lab.yaml lab/other=lab.yaml", 0, fmt.Sprintf(effects, "will")) // any file will do as a new value
+}
+
+// argumentsOf splits a command line, and adds the node's data dir before the words that follow "--".
+func (l live) argumentsOf(line string) []string {
+	own, rest, _ := strings.Cut(line+" ", " -- ")
+	arguments := append(strings.Fields(own), "--data", l.data)
+	if rest != "" {
+		arguments = append(arguments, strings.Fields("-- "+rest)...)
+	}
+	return arguments
 }
