@@ -44,16 +44,16 @@ mirror_devices='internal/storage/mirror/drbd internal/storage/mirror/local inter
 	internal/storage/volume/block_snapshot* internal/test/mirrortest'
 mirrors="$mirror_devices internal/storage/mirror internal/leader/mirror* fsm/mirror* internal/decide/mirror*"
 
-suite long-tests 15 "$tools" . test_product
+suite long-tests 18 "$tools" . test_product
 suite simulation 14 '' "$cluster internal/relay internal/storage internal/leader internal/test/simtest" scripts/test-simulation.sh
-suite real-nodes/e2e 15 "$tools" "$code" go_test -parallel 6 ./internal/test/e2e
+suite real-nodes/e2e 18 "$tools" "$code" go_test -parallel 6 ./internal/test/e2e
 suite real-nodes/jepsen 12 "$tools" "$cluster $processes $commands $images internal/relay jepsen-lite" go_test ./jepsen-lite
 turn=0 suite test-fresh 13 'mmdebstrap git' "$code" scripts/test-fresh.sh
 suite scripts 1 git 'Makefile scripts internal/test/scripttest' go_test ./internal/test/scripttest
 turn=2 suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer internal/relay internal/test/compat"
 suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
-suite compat/live 20 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
+suite compat/live 18 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
 race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/decide|internal/test/simtest)(/|$)'
 race_tools='/(internal/test|jepsen-lite)/'
 # The suites above run the tests of the documentation too.
@@ -82,7 +82,7 @@ suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd
 	"$cluster $images internal/relay examples internal/test/cloudtest internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
 	"$images fsm internal/decide $shared internal/process internal/test/daemontest internal/test/restserver"
-suite test-network 8 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
+suite test-network 6 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
 	"$cluster $images internal/relay internal/process internal/test/nettest"
 suite verdicts 1 '' 'internal/decide/verdict internal/base/site' scripts/go-test.sh ./internal/decide/verdict -seeds 1000
 suite test-https 7 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict $processes $shared
