@@ -191,7 +191,9 @@ func (l *lab) rowManySleepers(ctx context.Context) error {
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		report("processor time of a node", "% of a core", sleeping, "a node: the same nodes with one customer each", idle, goal{stat: byMedian, maxRatio: nearFloor})
+		const cause = "Relays visit every name each second, and stores read the stamp of every volume each minute."
+		report("processor time of a node", "% of a core", sleeping, "a node: the same nodes with one customer each", idle,
+			goal{stat: byMedian, maxRatio: nearFloor, cause: cause})
 		report("a node's memory for each", "KiB", growthPerChild(memoryBefore, memory, many), "", nil, sleeperMemoryGoal)
 		return nil
 	})

@@ -33,6 +33,11 @@ const (
 	roleRecorder = "recorder"
 )
 
+var wakeGoal = goal{
+	stat: byMedian, maxRatio: nearFloor,
+	cause: "A wake passes through the relay, the agent and the keeper, which check the volume, close the port and poll for the listener.",
+}
+
 // rowWake is row (q3): requests to sleeping programs, beside the start of these programs.
 func (l *lab) rowWake(ctx context.Context) error {
 	busybox := l.findInstalledProgram("busybox", "busybox-static")
@@ -49,7 +54,7 @@ func (l *lab) rowWake(ctx context.Context) error {
 		}
 		l.addResult(Result{
 			Row: "q3", What: "request to a sleeping program → its page", Unit: "ms", Ours: summarize(wakes),
-			Floor: bareStartFloor, Bare: summarize(starts), goal: goal{stat: byMedian, maxRatio: nearFloor},
+			Floor: bareStartFloor, Bare: summarize(starts), goal: wakeGoal,
 		})
 		return l.measureCrowdWakes(ctx, s, busybox)
 	})
@@ -75,7 +80,7 @@ func (l *lab) measureCrowdWakes(ctx context.Context, s *customerService, busybox
 	}
 	l.addResult(Result{
 		Row: "q3", What: fmt.Sprintf("%d wakes at once → the last page", customers), Unit: "ms", Ours: summarize(wakes),
-		Floor: bareStartFloor, Bare: summarize(starts), goal: goal{stat: byMedian, maxRatio: nearFloor},
+		Floor: bareStartFloor, Bare: summarize(starts), goal: wakeGoal,
 	})
 	return nil
 }
