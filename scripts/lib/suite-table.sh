@@ -143,4 +143,4 @@ suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simte
 # A row without paths is not part of "make test-all".
 suite test 4 "$everyday" ''
 suite test-ci 6 "$tools" ''
-suite bench 66 "$containers $docker nftables haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
+suite bench 52 "$containers $docker nftables haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''

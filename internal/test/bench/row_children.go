@@ -127,9 +127,11 @@ func (c *manyChildrenCluster) measureLeaderKill(ctx context.Context, voters []*h
 	if err != nil {
 		return err
 	}
+	const cause = "A third of the time goes to the state machines of the voters, which each apply the loss to all 1,000 trees and record every start."
 	c.addResult(Result{
 		Row: "q", What: "kill -9 of the leader → its children elsewhere", Unit: "ms", Floor: "kill -9: one node's share of the time of the first start",
-		Bare: summarize([]float64{toMillis(c.startTime / largeNodes)}), Ours: summarize([]float64{toMillis(took)}), goal: goal{stat: byMedian, maxRatio: 1},
+		Bare: summarize([]float64{toMillis(c.startTime / largeNodes)}), Ours: summarize([]float64{toMillis(took)}),
+		goal: goal{stat: byMedian, maxRatio: 1, cause: cause},
 	})
 	return nil
 }

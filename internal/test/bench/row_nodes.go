@@ -42,10 +42,11 @@ func (l *lab) rowNodes(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		const cause = "All nodes share the processors, which their messages to the leader and their health checks keep busy."
 		l.addResult(Result{
 			Row: "r", What: fmt.Sprintf("%d nodes: kill -9 of a worker node → its children elsewhere", f.nodes), Unit: "ms",
 			Floor: fmt.Sprintf("the same cluster with %d nodes", fewNodes), Bare: few, Ours: many,
-			goal: goal{stat: byMedian, maxExcess: 100}, // room for the timing of the leader's tick
+			goal: goal{stat: byMedian, maxExcess: 100, cause: cause}, // room for the timing of the leader's tick
 		})
 		return c.measureLeaderFailover(ctx)
 	})

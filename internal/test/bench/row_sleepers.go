@@ -184,16 +184,17 @@ func (l *lab) rowManySleepers(ctx context.Context) error {
 			l.addResult(Result{Row: "q7", What: what, Unit: unit, Ours: summarize(ours), Floor: floorIs, Bare: summarize(floor), goal: g})
 		}
 		smallPool := fmt.Sprintf("sign-ups: the same cluster with %d customers", few)
-		report("a sign-up → the customer's page", "ms", large.served, smallPool, small.served, goal{stat: byMedian, maxRatio: nearFloor})
-		report("processor time of a sign-up", "ms", large.cost, smallPool, small.cost, goal{stat: byMedian, maxRatio: 1.25})
+		const signupCause = "After a sign-up, the leader plans all volumes again, and a store reports all of its volumes."
+		report("a sign-up → the customer's page", "ms", large.served, smallPool, small.served, goal{stat: byMedian, maxRatio: nearFloor, cause: signupCause})
+		report("processor time of a sign-up", "ms", large.cost, smallPool, small.cost, goal{stat: byMedian, maxRatio: 1.25, cause: signupCause})
 		sleeping, err1 := sampleProcessorUse(ctx, nodes, max(idleWindow, sleepingWindow*time.Duration(l.percent)/100))
 		memory, err2 := sampleMemoryOf(ctx, nodes)
 		if err := cmp.Or(err1, err2); err != nil {
 			return err
 		}
-		const cause = "Relays visit every name each second, and stores read the stamp of every volume each minute."
+		const restCause = "Relays visit every name each second, and stores read the stamp of every volume each minute."
 		report("processor time of a node", "% of a core", sleeping, "a node: the same nodes with one customer each", idle,
-			goal{stat: byMedian, maxRatio: nearFloor, cause: cause})
+			goal{stat: byMedian, maxRatio: nearFloor, cause: restCause})
 		report("a node's memory for each", "KiB", growthPerChild(memoryBefore, memory, many), "", nil, sleeperMemoryGoal)
 		return nil
 	})

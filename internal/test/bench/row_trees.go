@@ -39,9 +39,11 @@ func (l *lab) rowManyTrees(ctx context.Context) error {
 			Row: "d2", What: fmt.Sprintf("one apply of %d trees, each with a port", many.trees), Unit: "ms", Floor: floor,
 			Bare: summarize(few.applies), Ours: summarize(many.applies), goal: goal{stat: byMedian, maxRatio: linearGrowth},
 		})
+		const cause = "Each tree is stopped by its own commit, after which the leader sends the list of all ports to every relay. " +
+			"The three relays also share one machine, so each reads the kernel's table of sockets to open a port."
 		l.addResult(Result{
 			Row: "d2", What: fmt.Sprintf("stop --wait of %d trees", many.trees), Unit: "ms", Floor: floor,
-			Bare: summarize(few.stops), Ours: summarize(many.stops), goal: goal{stat: byMedian, maxRatio: linearGrowth},
+			Bare: summarize(few.stops), Ours: summarize(many.stops), goal: goal{stat: byMedian, maxRatio: linearGrowth, cause: cause},
 		})
 		return nil
 	})
