@@ -120,9 +120,11 @@ func TestFinishUpgrade(t *testing.T) {
 		if _, err := n.FinishUpgrade(l.t.Context(), ""); !errors.Is(err, tree.ErrRefused) || !strings.Contains(err.Error(), "n3 runs an older version") {
 			t.Errorf("with an old node: %v", err)
 		}
-		_, err := n.Submit(l.t.Context(), fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree.Spec{Name: "shop", Children: []tree.ChildSpec{
-			{ID: "a", Program: &tree.Program{Argv: []string{"a"}, EnvFile: "env", EitherEnvFormat: true}},
-		}}})
+		p := &tree.Program{Argv: []string{"a"}, FillsInstance: true} // needs the newest level
+		_, err := n.Submit(l.t.Context(), fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree.Spec{
+			Name: "shop", Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(),
+			Children: []tree.ChildSpec{{ID: "a", RestartType: tree.Permanent, Program: p}},
+		}})
 		if text := fmt.Sprint(err); !strings.Contains(text, "n3 runs an older version") || !strings.Contains(text, "upgrade --finish`, after which no node can go back") {
 			t.Errorf("a command of the next level, with an old node: %v", err)
 		}
