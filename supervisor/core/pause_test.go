@@ -168,6 +168,14 @@ func calmed(t *Tree) calm {
 	return c
 }
 
+// nodeOfProcess returns the node on which the process of a life runs, even if that node is lost.
+func nodeOfProcess(l life) string {
+	if l.Stranded {
+		return l.Last
+	}
+	return l.Node
+}
+
 // checkPaused: below a path that was paused before an input and still is, nothing has started,
 // moved or been charged, no supervisor gave up, and no restarts are delegated to nodes.
 // Everything that ran still runs, unless it ended by itself, or an operator or a supervisor above
@@ -186,8 +194,8 @@ func (r *rig) checkPaused(before calm, ds []tree.Decision) {
 			r.Fatalf("%s is paused and %s: it is to begin", path, l.Phase)
 		case l.mayHaveProcess() && l.Epoch != was.Epoch, l.mayHaveProcess() && !was.mayHaveProcess():
 			r.Fatalf("%s is paused, and a life of it began: %+v, before %+v", path, l, was)
-		case l.mayHaveProcess() && l.Node != was.Node:
-			r.Fatalf("%s is paused, and went from %s to %s", path, was.Node, l.Node)
+		case l.mayHaveProcess() && nodeOfProcess(l) != nodeOfProcess(was):
+			r.Fatalf("%s is paused, and went from %s to %s", path, nodeOfProcess(was), nodeOfProcess(l))
 		case ordered && o.Local != nil:
 			r.Fatalf("%s is paused, and its node is lent %+v", path, *o.Local)
 		}
