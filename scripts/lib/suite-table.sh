@@ -117,7 +117,7 @@ mirror_row kernel 19 "$mirror_devices" 'LostLink|WritesW|DiskHangsAndLoses|Fault
 mirror_row operations 11 "$mirror_devices" 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
 mirror_row protection 14 "$mirror_devices" 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 turn=1 mirror_row wordpress 8 "$mirrors $importer internal/test/wordpress" 'WordPress'
-suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' \
+suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl busybox-static' \
 	'api view internal/problems internal/preview fsm/naming fsm/sitestatus deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
 suite test-browser 4 'chromium fonts-liberation' 'api view internal/problems internal/preview fsm/naming fsm/sitestatus internal/server internal/test/browsertest internal/test/webtest'
 packages_row() { suite "test-packages/$1" "$2" "$tools lintian rpm mandoc" "$3" run_make test-packages ONLY="$4"; }

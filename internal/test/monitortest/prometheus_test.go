@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/base/metrics"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 func (l *stack) prometheusAddr() string { return l.Block.IP(100) + ":9090" }
@@ -61,6 +62,7 @@ func (l *stack) requestSite() {
 }
 
 func TestPrometheus(t *testing.T) {
+	need.Program(t, "busybox")
 	l := newLab(t)
 	worker := l.Nodes[3]
 	l.CLI("join", l.Nodes[0].IP, "--token", l.do("", "token", "--worker"), "--data", worker.Dir, "--name", worker.Name, "--bind", worker.IP, "--no-run")
@@ -71,6 +73,7 @@ func TestPrometheus(t *testing.T) {
 	l.do(pay, "apply", "-")
 	l.do("{name: chores, children: [{id: backup, run: 'true', schedule: every 5s}]}", "apply", "-")
 	l.do("{name: saas, children: [{id: tenants, pool: {named: true, template: {run: [sleep, '600']}}}]}", "apply", "-")
+	l.do("{name: notes, children: [{id: web, run: [busybox, httpd, -f, -p, '127.0.0.1:$(PORT)'], idle: 1s, ports: {http: {at: '"+l.Block.IP(101)+":7082'}}}]}", "apply", "-")
 	l.has(`count(count by (instance) (selfware_child_memory_bytes{tree="shop"} > 0)) == 4 and sum(selfware_leads) == 1`)
 	l.do("", "pause", "shop")
 	l.requestSite()
