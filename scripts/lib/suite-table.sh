@@ -62,9 +62,8 @@ race_row core 11 ONLY="$race_core"
 race_row others 9 SKIP="$race_core|$race_tools"
 turn=2 race_row tools 8 ONLY="$race_tools" SKIP="$race_core"
 suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
-for part in 1 2; do # the minutes are for changes to the whole core
-	suite "mutation/$part" 10 '' "$core internal/test/mutation" run_make mutation PART="$part/2" SINCE="${mutate_since-$newest}"
-done
+# A sample, because all mutants take over an hour.
+suite mutation 10 '' "$core internal/test/mutation" run_make mutation N=500 SEED=1 SINCE="${mutate_since-$newest}"
 turn=0 suite bugs 10 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
 suite otp 4 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"

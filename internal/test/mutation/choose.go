@@ -10,15 +10,6 @@ import (
 	"time"
 )
 
-// setPart reads the value of the flag -part.
-func (o *options) setPart(text string) error {
-	_, err := fmt.Sscanf(text, "%d/%d", &o.part, &o.parts)
-	if err != nil || o.part < 1 || o.part > o.parts {
-		return fmt.Errorf("cannot read %q: write a part and the number of parts, such as 1/2", text)
-	}
-	return nil
-}
-
 // chooseMutants returns the mutants that the options select.
 func (o *options) chooseMutants(all []mutant) ([]mutant, error) {
 	mutants := slices.Clone(all)
@@ -38,9 +29,6 @@ func (o *options) chooseMutants(all []mutant) ([]mutant, error) {
 				return strings.HasSuffix("/"+filepath.ToSlash(m.pos.Filename), "/"+file)
 			})
 		})
-	}
-	if o.parts > 0 {
-		mutants = slices.DeleteFunc(mutants, func(m mutant) bool { return m.id%o.parts != o.part-1 })
 	}
 	return o.drawSample(mutants), nil
 }

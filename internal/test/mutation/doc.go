@@ -6,7 +6,6 @@
 //	go run ./internal/test/mutation -n 100 -seed 7      the same ones again
 //	go run ./internal/test/mutation -only pause.go      those of a file, or of a function (Tree.onPause), or of many, with commas
 //	go run ./internal/test/mutation -since 72a8b104     those of the files that differ from a commit
-//	go run ./internal/test/mutation -part 1/2           every second one
 //
 // It prints each survivor. It exits with code 1 if it has tried at least 100 mutants and the tests have caught fewer
 // than 90 % of them, and with code 2 if it could not run. -p says how many are tried at a time.

@@ -25,7 +25,6 @@ func main() {
 	flag.IntVar(&o.workers, "p", 2, "how many are tried at a time")
 	flag.StringVar(&o.only, "only", "", "those of these functions and files alone, with commas between them")
 	flag.StringVar(&o.since, "since", "", "those of the files that differ from this commit")
-	flag.Func("part", "K/N: the Kth of N equal parts", o.setPart)
 	flag.Parse()
 	sum, err := check(o)
 	if err != nil {
@@ -46,8 +45,6 @@ type options struct {
 	workers int
 	only    string
 	since   string
-	// part counts from 1. If parts is 0, the mutants are not divided.
-	part, parts int
 }
 
 // tally counts mutants by their fate.
