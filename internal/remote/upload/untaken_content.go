@@ -42,9 +42,22 @@ func (l fileList) isEmpty() bool { return len(l.paths)+l.unlisted == 0 }
 
 // ReviewFirstContent returns the risks of the new and changed files that the existing volumes of the tree with this name do not get.
 // It warns of removed files.
-func (d *Deploy) ReviewFirstContent(ctx context.Context, name string, running tree.Spec) (risks risk.List, _ error) {
+func (d *Deploy) ReviewFirstContent(ctx context.Context, name string, running tree.Spec) (risk.List, error) {
 	t := d.trees[slices.IndexFunc(d.trees, func(t *treeFile) bool { return t.spec.Name == name })]
-	for _, u := range slices.Concat(t.uses, t.postponed) {
+	// No revision records postponed content, so as a risk it would refuse every deploy until its child restarts.
+	later, err := d.reviewUses(ctx, t, t.postponed, running)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range later {
+		d.opts.Warn(t.Path, r.Change+"; "+r.Remedy)
+	}
+	return d.reviewUses(ctx, t, t.uses, running)
+}
+
+// reviewUses returns the risks of the first content among uses.
+func (d *Deploy) reviewUses(ctx context.Context, t *treeFile, uses []folderUse, running tree.Spec) (risks risk.List, _ error) {
+	for _, u := range uses {
 		v, hasVolume := u.findVolume()
 		if !hasVolume || u.local == nil || !t.hasExistingVolume(v) {
 			continue

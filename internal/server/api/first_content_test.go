@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/remote/upload"
+	"github.com/selfware/selfware/internal/risk"
 	"github.com/selfware/selfware/internal/storage/fileapi"
 	"github.com/selfware/selfware/spec"
 )
@@ -55,6 +56,32 @@ func TestChangedFirstContentIsARisk(t *testing.T) {
 	wantWords(t, risks, "the changes to ./media/prices/000, ", "91 more files", "{/other/prices/000: ./media/prices/000}")
 	if risks, _ := review(strings.Replace(shop, "volumes:", "mounts: {/media/prices: ./media/prices, /media/new: ./media/new}, volumes:", 1)); risks != "" {
 		t.Errorf("the advice was followed: %s", risks)
+	}
+}
+
+// Postponed content is in no revision, so a confirmation would not keep the next deploy from asking again.
+func TestPostponedFirstContentIsARiskOnlyWhenItArrives(t *testing.T) {
+	w := newImageWorld(t)
+	bare := "name: shop\nchildren:\n  - {id: web, image: 'docker-archive:" + imageWithVersion(t, "1").Archive(t, "web:1") + "', volumes: {media: /media}}\n"
+	w.mustApply(bare)
+	w.addVolume("shop/media", "n1")
+	w.write("media/logo.png", []byte("1"))
+	review := func(moreKeys string) (risks risk.List, warnings string) {
+		file := w.file(strings.Replace(bare, "volumes:", moreKeys+"first_content: {/media: ./media}, volumes:", 1))
+		file.CanContentWait = func(string, string) bool { return true }
+		opts := upload.Options{Warn: func(_, warning string) { warnings += warning + "\n" }}
+		d := must(upload.Prepare(t.Context(), w.client(), []upload.File{file}, opts))(t)
+		defer d.Close()
+		running := must(spec.Parse("", []byte(must(w.client().Spec(t.Context(), "shop"))(t))))(t)
+		risks = must(d.ReviewFirstContent(t.Context(), "shop", running))(t)
+		return risks, warnings
+	}
+	const words = "does not get ./media/logo.png"
+	if risks, warnings := review(""); len(risks) > 0 || strings.Count(warnings, words) != 1 {
+		t.Errorf("without a restart: risks %v, warnings %q", risks, warnings)
+	}
+	if risks, warnings := review("env: {NEW: '1'}, "); len(risks.KeepHarmful()) != 1 || strings.Contains(warnings, words) {
+		t.Errorf("with a restart: risks %v, warnings %q", risks, warnings)
 	}
 }
 

@@ -164,7 +164,9 @@ func keepsItsDefault(f spec.FieldChange) bool {
 	return f.Name != "on_exhausted" && f.Name != "exclusive"
 }
 
-// movesOnlyTmpfs reports whether the whole change of a child is that a scratch folder moves into memory.
+// movesOnlyTmpfs reports whether the only reason to restart a child is that a scratch folder moves into memory. That restart
+// also brings the first content that has waited for one.
 func movesOnlyTmpfs(c spec.Change) bool {
-	return len(c.Fields) == 1 && c.Fields[0].Name == "scratch" && strings.Contains(c.Fields[0].New, "in_memory")
+	fields := slices.DeleteFunc(slices.Clone(c.Fields), func(f spec.FieldChange) bool { return !keepsItsDefault(f) || f.Name == "first_content" })
+	return len(fields) == 1 && fields[0].Name == "scratch" && strings.Contains(fields[0].New, "in_memory")
 }

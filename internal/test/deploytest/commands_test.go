@@ -19,6 +19,8 @@ const (
 	commandLimit = 5 * time.Minute
 	// consolePatience is how long a command may take before the team closes an open console.
 	consolePatience = 30 * time.Second
+	// adviceToUseNewCommand is in the refusal of a risk, which the command of version 0.9 cannot confirm.
+	adviceToUseNewCommand = "give --yes to the command of version 0.10"
 )
 
 // hostMountWarning is about the test's own mount, and would only fill the story.
@@ -58,12 +60,18 @@ func (tm *team) prepareCommand(ctx context.Context, program string, args ...stri
 func (tm *team) startCommand(args ...string) *command {
 	args, watch := tm.replaceWait(args)
 	ctx, cancel := context.WithTimeout(tm.ctx, commandLimit)
-	c, cmd := &command{args: args, done: make(chan struct{})}, tm.prepareCommand(ctx, tm.program, args...)
+	c, cmd := &command{args: args, done: make(chan struct{})}, tm.prepareCommand(ctx, tm.program, tm.omitNewFlags(args)...)
+	withNewCommand := tm.prepareCommand(ctx, tm.binary, args...)
+	mayRepeat := tm.program == tm.previous && slices.Contains(args, "--yes")
 	tm.Print("$ ", tm.program, " ", strings.Join(args, " "))
 	tm.background.Go(func() {
 		defer close(c.done)
 		defer cancel()
 		output, err := cmd.CombinedOutput()
+		if err != nil && mayRepeat && strings.Contains(string(output), adviceToUseNewCommand) {
+			tm.Print("the team follows the advice to use the new command:\n", string(output))
+			output, err = withNewCommand.CombinedOutput()
+		}
 		c.output, c.succeeded = hostMountWarning.ReplaceAllString(string(output), ""), err == nil
 		if watch != nil && c.succeeded {
 			c.succeeded = tm.watchChange(ctx, watch)
@@ -71,6 +79,14 @@ func (tm *team) startCommand(args ...string) *command {
 		tm.Print(c)
 	})
 	return c
+}
+
+// omitNewFlags leaves out --yes where the team types a command of version 0.9 that does not know it.
+func (tm *team) omitNewFlags(args []string) []string {
+	if tm.program != tm.previous || !slices.Contains([]string{"rollout", "scale", "move"}, args[0]) {
+		return args
+	}
+	return slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return arg == "--yes" })
 }
 
 // waitForExit waits for a command. A command may wait for a console, but only while the site serves.

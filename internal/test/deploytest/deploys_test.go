@@ -84,7 +84,7 @@ func (tm *team) startDeploy(next commit) *command {
 	apply := tm.startCommand(append(args, "--safe")...)
 	tm.waitForRevision(before, apply)
 	isRefused := apply.hasExited() && strings.Contains(apply.output, "--safe refuses")
-	if tm.changesOnlyCode(next) {
+	if tm.changesOnlyCode(next) && !tm.hasPostponedFiles {
 		tm.require(codeIsSafe, !isRefused, fmt.Sprint("--safe refuses the commit ", next))
 	}
 	tm.unreleased = append(tm.unreleased, next)
@@ -190,6 +190,7 @@ func (tm *team) acceptRelease(c commit, succeeded *command) {
 func (tm *team) repeatApply(r rule, before apitype.TreeStatus) (after apitype.TreeStatus) {
 	tm.requireRefusal("the variable PLACE", "apply", "compose.yaml", "--env-file", "empty.env")
 	apply := tm.mustRun("apply", "compose.yaml", "--wait", "--safe")
+	tm.hasPostponedFiles = strings.Contains(apply.output, "exists already, so it does not get")
 	after = tm.fetchTree()
 	restarted := slices.DeleteFunc(listRestarted(before, after), func(path string) bool {
 		return path == sidePath && tm.project.Side == "fails"

@@ -72,7 +72,7 @@
 //     file returns. The database keeps its confirmed rows.
 //  8. An update that breaks a service that served is rolled back, or halted for a reason in the manual. The advised
 //     "rollout revert" then works.
-//  9. --safe accepts a commit that changes only images and variables.
+//  9. --safe accepts a commit that changes only images and variables, unless the last deploy has warned of a tracked file.
 //  10. A script without --yes is refused if it lacks .env, or if its commit takes the uploads away.
 //
 // A valid command must also succeed, which is reported as rule 0. The output ends with how often each rule was judged, and

@@ -55,6 +55,8 @@ type team struct {
 	program          string // the selfware-node that the team types in this step
 	stage            upgradeStage
 
+	hasPostponedFiles bool // the last apply has warned of tracked files that wait for a restart
+
 	project    project
 	unreleased []commit                // those that were applied since the last release
 	stopped    map[string]bool         // the services that the team has stopped
