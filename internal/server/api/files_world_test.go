@@ -145,6 +145,15 @@ func (w *filesWorld) elect(m *member) {
 	w.lead(m)
 }
 
+// addVolume imports an empty volume between two terms of the first node. A coordinator would abort that import, because it
+// gets no archive.
+func (w *filesWorld) addVolume(name, node string) {
+	w.t.Helper()
+	w.endTerm()
+	w.world.addVolume(name, node)
+	w.elect(w.nodes[0])
+}
+
 // write writes an executable file below w.dir.
 func (w *filesWorld) write(name string, data []byte) {
 	w.t.Helper()
