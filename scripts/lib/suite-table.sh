@@ -52,7 +52,7 @@ turn=0 suite test-fresh 13 'mmdebstrap git' "$code" scripts/test-fresh.sh
 suite scripts 1 git 'Makefile scripts internal/test/scripttest' go_test ./internal/test/scripttest
 turn=2 suite tools 3 "$tools $orders" . test_tools
 compat_paths="$cluster $processes $commands $images $importer internal/relay internal/test/compat"
-suite compat/stored 3 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
+suite compat/stored 2 "$tools" "$compat_paths" run_make compat ONLY='^TestStored'
 suite compat/live 18 "$tools" "$compat_paths" run_make compat SKIP='^TestStored'
 race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/decide|internal/test/simtest)(/|$)'
 race_tools='/(internal/test|jepsen-lite)/'
@@ -66,12 +66,12 @@ suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a dura
 suite mutation 10 '' "$core internal/test/mutation" run_make mutation N=500 SEED=1 SINCE="${mutate_since-$newest}"
 turn=0 suite bugs 10 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
 suite otp 4 "$erlang" "$core internal/test/otp" run_make otp SEED=1
-suite explore 3 '' "$core internal/test/explore"
-turn=1 suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
+suite explore 5 '' "$core internal/test/explore"
+turn=1 suite explore-level-1 5 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
 # The jepsen row injects the same faults, and the random script reads the same output of the commands.
 chaos_scripts='scripts/chaos-* scripts/lib/chaos.sh scripts/lib/jepsen.sh docker-compose.yml'
 suite chaos-scripts/faults 16 "$tools" "$chaos_scripts" chaos_faults
-suite chaos-scripts/random 8 "$tools" "$chaos_scripts $cluster $processes $commands jepsen-lite Dockerfile" chaos_random
+suite chaos-scripts/random 10 "$tools" "$chaos_scripts $cluster $processes $commands jepsen-lite Dockerfile" chaos_random
 suite test-cgroup 2 "$uml $containers procps python3" "$processes internal/node internal/agent internal/process/usage internal/network internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes internal/node cmd internal/cli deploy scripts/systemd-machine.sh internal/test/systemdtest"
 turn=1 suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli deploy internal/test/systemdtest internal/test/bug" \
@@ -79,12 +79,12 @@ turn=1 suite bugs-systemd 12 "$tools" "$processes internal/node cmd internal/cli
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster $images internal/relay examples internal/test/cloudtest internal/test/daemontest"
-suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
+suite test-backups 11 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
 	"$images fsm internal/decide $shared internal/process internal/test/daemontest internal/test/restserver"
 suite test-network 6 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
 	"$cluster $images internal/relay internal/process internal/test/nettest"
 suite verdicts 1 '' 'internal/decide/verdict internal/base/site' scripts/go-test.sh ./internal/decide/verdict -seeds 1000
-suite test-https 7 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict $processes $shared
+suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm internal/relay internal/leader internal/decide/verdict $processes $shared
 	internal/problems internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access $processes internal/test/sshtest"
 app_row() {
@@ -97,11 +97,11 @@ app_row() {
 }
 turn=2 app_row orders 12 ONLY=.
 app_row projects 13 SKIP='^TestApp(Etcd|WordPress)?$'
-app_row wordpress 15 ONLY=wordpress
+app_row wordpress 11 ONLY=wordpress
 app_row etcd 5 ONLY=etcd
 deploys_paths="$cluster $processes $commands $images $importer internal/relay internal/test/deploytest"
 previous=bin/compat/$newest/selfware-node
-suite test-deploys/plain 12 "$containers git sqlite3" "$deploys_paths" run_make test-deploys
+suite test-deploys/plain 7 "$containers git sqlite3" "$deploys_paths" run_make test-deploys
 suite test-deploys/upgrade 5 "$containers git sqlite3" "$deploys_paths" run_make "$previous" test-deploys PREVIOUS="$previous" SEED=101 SEEDS=12
 mirror_row() {
 	suite "test-mirror/$1" "$2" \
@@ -116,9 +116,9 @@ mirror_row kernel 19 "$mirror_devices" 'LostLink|WritesW|DiskHangsAndLoses|Fault
 mirror_row operations 11 "$mirror_devices" 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
 mirror_row protection 14 "$mirror_devices" 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 turn=1 mirror_row wordpress 8 "$mirrors $importer internal/test/wordpress" 'WordPress'
-suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl busybox-static' \
+suite test-monitoring 3 'prometheus prometheus-alertmanager prometheus-node-exporter curl busybox-static' \
 	'api view internal/problems internal/preview fsm/naming fsm/sitestatus deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
-suite test-browser 4 'chromium fonts-liberation' 'api view internal/problems internal/preview fsm/naming fsm/sitestatus internal/server internal/test/browsertest internal/test/webtest'
+suite test-browser 3 'chromium fonts-liberation' 'api view internal/problems internal/preview fsm/naming fsm/sitestatus internal/server internal/test/browsertest internal/test/webtest'
 packages_row() { suite "test-packages/$1" "$2" "$tools lintian rpm mandoc" "$3" run_make test-packages ONLY="$4"; }
 packaging='scripts/release.sh scripts/install-share.sh internal/dist internal/test/systemdtest/release_test.go'
 packages_row deb 9 "$packaging cmd internal/node internal/cli internal/process/keeper deploy docs/guides Dockerfile internal/test/systemdtest" \
