@@ -58,8 +58,8 @@ race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/decide|internal/tes
 race_tools='/(internal/test|jepsen-lite)/'
 # The suites above run the tests of the documentation too.
 race_row() { suite "race/$1" "$2" "$tools $orders" "$code $not_runners" run_make race "${@:3}"; }
-race_row core 11 ONLY="$race_core"
-race_row others 9 SKIP="$race_core|$race_tools"
+race_row core 20 ONLY="$race_core"
+race_row others 14 SKIP="$race_core|$race_tools"
 turn=2 race_row tools 8 ONLY="$race_tools" SKIP="$race_core"
 suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
 # A sample, because all mutants take over an hour.
