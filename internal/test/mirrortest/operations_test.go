@@ -73,6 +73,7 @@ func TestConversionGrowthExportAndImport(t *testing.T) {
 	c.waitUntilHomeIs(standby)
 	w.checkNothingIsLost()
 	c.repairEverything()
+	c.waitUntilProtected() // a node that is away during the conversion and the next election keeps its image as a stranded copy
 
 	t.Log("a mirror becomes a plain volume")
 	c.command("apply", c.writeTree(sqlite.child("")), "--yes")
