@@ -38,6 +38,9 @@ func (s *survey) checkNode(n *fsm.Node) {
 		s.absent[n.ID] = s.reportUnseenNode(n)
 		return
 	}
+	if s.r.Nodes[n.ID].IsMissing {
+		s.missingReports++
+	}
 	s.checkMaintenance(n)
 	s.checkNodeHealth(n)
 	s.checkMemory(n)

@@ -86,6 +86,9 @@ func (s *survey) summarySentence() string {
 	switch {
 	case s.r.NoLeader:
 		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, view.Span(s.Age), textutil.Number(s.Running), textutil.LargeCount(s.Children, "child ran", "children ran"))
+	case s.missingReports > 0:
+		missing := textutil.LargeCount(s.missingReports, "node has not reported its own problems", "nodes have not reported their own problems")
+		return fmt.Sprintf("%s. %s. %s yet.", cmp.Or(strings.Join(todo, ", "), "No known problems"), runs, missing)
 	case s.Unreachable > 0: // the count says all that is known
 	case todo == nil && s.Running < s.Children:
 		verdict = "Nothing to act on"

@@ -53,6 +53,8 @@ type Reports struct {
 
 // NodeReport is what only a node itself measures.
 type NodeReport struct {
+	// IsMissing is set if the node was asked, and has not answered.
+	IsMissing bool
 	// DiskP99 is the 99th percentile of its recent writes to the raft log.
 	DiskP99 time.Duration
 	// Pressure is the share of the time for which tasks have been waiting for the resource PressureOn,

@@ -43,6 +43,7 @@ type survey struct {
 	cutPairs       []string               // see checkPeers
 	serving        map[string]bool        // the results of treeWalk.serves
 	liveness       livenessSurvey
+	missingReports int // how many nodes are up, and have not said which problems they have
 
 	reserved    map[string]reservationCounts // by node id
 	pinned      bool                         // a child cannot run on just any node with room

@@ -149,7 +149,8 @@ func nodeReports(figures []apitype.NodeUsage) map[string]problems.NodeReport {
 	all := make(map[string]problems.NodeReport, len(figures))
 	for _, u := range figures {
 		r := problems.NodeReport{
-			Pressure: u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault,
+			IsMissing: u.Error != "",
+			Pressure:  u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault,
 			Disks: u.Disks, Network: u.Network, Notices: u.Notices, Traffic: u.Traffic, Children: u.Children, At: u.At,
 		}
 		if u.Machine.DiskWrites >= minDiskWrites {

@@ -12,6 +12,8 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/process/runner/logs"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wire/nodereport"
+	"github.com/selfware/selfware/internal/wire/notice"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -116,4 +118,24 @@ func TestRegressionViewerReadsNoOutput(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestRegressionMissingReportIsNotAllRight(t *testing.T) {
+	mayAnswer := make(chan struct{})
+	w := newWorld(t, 3, func(c *setup) {
+		if c.Self.Name == "n2" {
+			c.Notices = []notice.Notice{{Kind: notice.VolumeDamaged, Subject: "shop/data"}}
+			c.Usage = func() *nodereport.Sample { <-mayAnswer; return new(nodereport.Sample) }
+		}
+	})
+	c := w.nodes[0].client(t)
+	o, err := c.Problems(t.Context())
+	close(mayAnswer)
+	if err != nil || !strings.HasPrefix(o.Sentence, "No known problems.") || !strings.Contains(o.Sentence, " not reported") {
+		t.Errorf("without the report of n2, the summary is %q, and the error is %v", o.Sentence, err)
+	}
+	poll.Until(t, "the problem of n2, and a summary without missing reports", func() bool {
+		o := must(c.Problems(t.Context()))(t)
+		return len(o.Problems) == 1 && o.Problems[0].Kind == view.VolumeDamaged && !strings.Contains(o.Sentence, "not reported")
+	})
 }

@@ -123,7 +123,10 @@ const (
 	// usageGrace is how long an expired answer is still shown while a new answer is being fetched.
 	usageGrace   = 30 * time.Second
 	usageTimeout = 2 * time.Second
-	maxUsageBody = 16 << 20
+	// usagePatience is how long awaitUsage waits. A new connection to a distant node needs several round trips, but a command
+	// waits only a second for its list of problems.
+	usagePatience = 700 * time.Millisecond
+	maxUsageBody  = 16 << 20
 )
 
 type usageCache struct {
@@ -159,7 +162,7 @@ func (m *monitoring) measuredNodes() (nodes []fsm.Node) {
 // awaitUsage waits briefly until expired cache entries are refreshed. Otherwise a client that asks only
 // once would get the values that were fetched for the previous client.
 func (m *monitoring) awaitUsage(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, otherNodeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, usagePatience)
 	defer cancel()
 	for _, e := range m.refreshUsage(m.measuredNodes(), false) {
 		m.usages.mu.Lock()
