@@ -18,7 +18,10 @@ func OmitCheckFirstAdvice(text string) string {
 // NothingWasDone is in the error of a request that had no effect.
 const NothingWasDone = "nothing was done"
 
-// OmitNothingWasDone removes NothingWasDone from the error of a read, for a command that has made its change already.
-func OmitNothingWasDone(text string) string {
-	return strings.Replace(text, "; "+NothingWasDone, "", 1)
+// SendAgainAdvice is in the error of a request that may safely be repeated.
+const SendAgainAdvice = "send it again"
+
+// OmitAdviceToRepeat removes NothingWasDone and SendAgainAdvice from the error of a read, for a command that has made its change already.
+func OmitAdviceToRepeat(text string) string {
+	return strings.NewReplacer("; "+NothingWasDone, "", "; "+SendAgainAdvice, "").Replace(text)
 }

@@ -194,9 +194,8 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 
 // explainLostContact returns err. If the cluster could not answer a read, the error says that the change itself has been made.
 func explainLostContact(err error, whatContinues string) error {
-	p, isAnswer := errors.AsType[*apitype.Problem](err)
-	if isAnswer && slices.Contains([]string{apitype.CodeNoLeader, apitype.CodeUnreachable, apitype.CodeBusy}, p.Code) {
-		p.Detail = whatContinues + ", but this command cannot follow it: " + textutil.OmitNothingWasDone(p.Detail)
+	if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer && show.IsOutage(err) {
+		p.Detail = whatContinues + ", but this command cannot follow it: " + textutil.OmitAdviceToRepeat(p.Detail)
 	}
 	return err
 }

@@ -61,7 +61,7 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 	spinner := progress.Begin(ctx, "the cluster")
 	defer spinner.End()
 	for {
-		if err := w.pollAcrossRestart(ctx, trees); err != nil && ctx.Err() == nil {
+		if err := w.pollAcrossOutage(ctx, trees); err != nil && ctx.Err() == nil {
 			return err
 		}
 		late := ctx.Err() != nil
@@ -104,15 +104,23 @@ func (w *Wait) confirmAndPrint(trees []*settlingTree) error {
 	return nil
 }
 
-// pollAcrossRestart is like pollTreesAndEvents, but gives the node some time to come back, as in an upgrade.
-func (w *Wait) pollAcrossRestart(ctx context.Context, trees []*settlingTree) error {
-	const restartTime = 10 * time.Second
-	for end := time.Now().Add(restartTime); ; {
-		err := w.pollTreesAndEvents(ctx, trees)
-		if _, isLost := errors.AsType[net.Error](err); !isLost || time.Now().After(end) || !wait.Sleep(ctx, pollInterval) {
-			return err
-		}
+// pollAcrossOutage is like pollTreesAndEvents, but gives the cluster some time to answer again, as after an upgrade or an election.
+func (w *Wait) pollAcrossOutage(ctx context.Context, trees []*settlingTree) error {
+	const outageTime = 10 * time.Second
+	err := w.pollTreesAndEvents(ctx, trees)
+	for end := time.Now().Add(outageTime); IsOutage(err) && time.Now().Before(end) && wait.Sleep(ctx, pollInterval); {
+		err = w.pollTreesAndEvents(ctx, trees)
 	}
+	return err
+}
+
+// IsOutage reports whether a read has failed because the cluster could not answer it.
+func IsOutage(err error) bool {
+	if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer {
+		return slices.Contains([]string{apitype.CodeNoLeader, apitype.CodeUncertain, apitype.CodeUnreachable, apitype.CodeBusy}, p.Code)
+	}
+	_, isLost := errors.AsType[net.Error](err)
+	return isLost
 }
 
 // pollTreesAndEvents fetches the trees and then the events. In that order, the events explain every

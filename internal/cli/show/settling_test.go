@@ -255,6 +255,26 @@ func TestWaitOutlastsARestartOfTheNode(t *testing.T) {
 	}
 }
 
+func TestWaitOutlastsALongElection(t *testing.T) {
+	const serverWait = 10 * time.Second
+	for _, code := range []string{apitype.CodeNoLeader, apitype.CodeUncertain} {
+		for downtime, succeeds := range map[time.Duration]bool{15 * time.Second: true, time.Hour: false} {
+			synctest.Test(t, func(t *testing.T) {
+				back := time.Now().Add(downtime)
+				w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
+					if time.Sleep(min(serverWait, time.Until(back))); time.Now().Before(back) {
+						return apitype.TreeStatus{}, &apitype.Problem{Code: code}
+					}
+					return statusOf("running", "running", "", 10<<16), nil
+				})
+				if err := w.Settle(t.Context(), "shop"); (err == nil) != succeeds {
+					t.Errorf("with %s for %v, the result is %#v", code, downtime, err)
+				}
+			})
+		}
+	}
+}
+
 func TestHaltedCorrectionNamesTheOtherUpdatedServices(t *testing.T) {
 	status := apitype.TreeStatus{Name: "shop", Rollout: &apitype.Rollout{Status: "halted", Correction: true, Trying: []string{"shop/side", "shop/web"}}}
 	halted := &settlingTree{Wait: waitFor(io.Discard, nil), tree: status, failedUpdate: childFailure{path: "shop/side"}}

@@ -149,7 +149,7 @@ func (j *bufferedRequest) rememberUncertain(p *apitype.Problem) *apitype.Problem
 }
 
 func uncertainProblem(j *bufferedRequest, why string) *apitype.Problem {
-	advice := "send it again"
+	advice := textutil.SendAgainAdvice
 	switch {
 	case j.kind == write:
 		advice = checkFirstAdvice + ", or send it with the same " + apitype.HeaderKey
