@@ -113,8 +113,8 @@ mirror_row basics 17 "$mirrors $cluster internal/process/keeper internal/storage
 mirror_row random 17 "$mirrors" 'RandomFaults'
 mirror_row profiles 16 "$mirror_devices gossip/profile.go cluster/lease.go" 'Profile|LongFreeze|StatusAndBackup'
 mirror_row kernel 19 "$mirror_devices" 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
-mirror_row operations 11 "$mirror_devices" 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
-mirror_row protection 14 "$mirror_devices" 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
+mirror_row operations 19 "$mirror_devices" 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
+mirror_row protection 18 "$mirror_devices" 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 turn=1 mirror_row wordpress 8 "$mirrors $importer internal/test/wordpress" 'WordPress'
 suite test-monitoring 3 'prometheus prometheus-alertmanager prometheus-node-exporter curl busybox-static' \
 	'api view internal/problems internal/preview fsm/naming fsm/sitestatus deploy internal/server internal/base/metrics internal/leader/notify docs/guides/monitoring.md internal/test/monitortest'
@@ -132,7 +132,7 @@ machines_row() {
 whole_site="$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts"
 machines_row site 14 "$whole_site" 'FirstSite'
 machines_row images 15 "$whole_site" 'Images|Memory|Containers'
-machines_row volumes 7 "$mirror_devices internal/storage/volume" 'Volume|Mirror'
+machines_row volumes 10 "$mirror_devices internal/storage/volume" 'Volume|Mirror'
 turn=1 machines_row testing 9 "$whole_site" 'DebianTesting'
 turn=2 machines_row upgrade 9 "$whole_site" 'PreviousRelease'
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1
