@@ -15,9 +15,9 @@
 //
 // ONLY chooses among these:
 //
-//   - FirstSite types the guide to a site with a database, on three machines. Two memory leaks, a power cut, a restore,
-//     reboots, an upgrade and a replacement must lose no confirmed order. The run is inconclusive if a node is lost or a
-//     leader is elected during the fast leak.
+//   - FirstSite types the guide to a site with a database, on three machines with the profile wan. Two memory leaks, a
+//     power cut, a restore, reboots, an upgrade and a replacement must lose no confirmed order. The run is inconclusive if a
+//     node is lost or a leader is elected during the fast leak.
 //   - PreviousRelease runs that site on the deb of the previous release, upgrades it under writes, and cuts the power.
 //   - Memory runs that site on one full and busy machine, and beside a slow leak.
 //   - DebianTesting runs "machines add" and a container with an init on the newest packages. Four shapes of a leak must not

@@ -79,9 +79,10 @@ func TestFirstSiteGuideShowsTheExample(t *testing.T) {
 	}
 }
 
-// addedFlags has the flags that the test adds to the guide's commands, because it has no terminal.
+// addedFlags has the flags that the test adds to the guide's commands, because it has no terminal. The profile has the longest
+// election timeout: with the default, three emulated machines on two slow cores keep deposing their leader while an image is uploaded.
 var addedFlags = map[string]string{
-	"machines add":     "--yes",
+	"machines add":     "--yes --profile wan",
 	"machines reboot":  "--yes",
 	"machines upgrade": "--yes",
 	"volumes restore":  "--yes",
