@@ -83,6 +83,9 @@ func (s *survey) summarySentence() string {
 	verdict := cmp.Or(strings.Join(todo, ", "), "All right")
 	nodesUp := textutil.LargeCount(s.Nodes, "node is up", "nodes are up")
 	runs := s.describeRunningCount() + ". " + nodesUp
+	if s.Children == 0 {
+		runs = "No programs need to be running. " + nodesUp
+	}
 	switch {
 	case s.r.NoLeader:
 		return fmt.Sprintf("%s. As of %s ago, %s of %s.", verdict, view.Span(s.Age), textutil.Number(s.Running), textutil.LargeCount(s.Children, "child ran", "children ran"))
@@ -92,9 +95,7 @@ func (s *survey) summarySentence() string {
 	case s.Unreachable > 0: // the count says all that is known
 	case todo == nil && s.Running < s.Children:
 		verdict = "Nothing to act on"
-	case s.Children == 0:
-		runs = "No programs need to be running. " + nodesUp
-	case todo == nil && s.Margin > 0 && s.FailoverRoom && !s.pinned:
+	case todo == nil && s.Children > 0 && s.Margin > 0 && s.FailoverRoom && !s.pinned:
 		runs += ", and the cluster can lose any one node"
 	}
 	return verdict + ". " + runs + "."

@@ -131,7 +131,7 @@ func TestRegressionMissingReportIsNotAllRight(t *testing.T) {
 	c := w.nodes[0].client(t)
 	o, err := c.Problems(t.Context())
 	close(mayAnswer)
-	if err != nil || !strings.HasPrefix(o.Sentence, "No known problems.") || !strings.Contains(o.Sentence, " not reported") {
+	if err != nil || !strings.HasPrefix(o.Sentence, "No known problems. No programs need") || !strings.Contains(o.Sentence, " not reported") {
 		t.Errorf("without the report of n2, the summary is %q, and the error is %v", o.Sentence, err)
 	}
 	poll.Until(t, "the problem of n2, and a summary without missing reports", func() bool {
