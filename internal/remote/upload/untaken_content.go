@@ -177,7 +177,7 @@ func (d *Deploy) reportUntakenFiles(t *treeFile, u folderUse, files untakenFiles
 	}
 	if len(files.removed.paths) > 0 {
 		files.removed.unlisted = 0 // hidden files count as removed
-		d.warnOfChild(t, volume, "the removed "+u.nameFiles(files.removed)+" will stay in the volume, where the program may be using them")
+		d.warnOfChild(t, volume, "the removal of "+u.nameFiles(files.removed)+" deletes nothing in the volume, because the program may be using its files")
 	}
 }
 

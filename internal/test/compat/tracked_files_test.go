@@ -81,7 +81,7 @@ func (c checkout) checkNewTreeOnOldVolume() {
 	c.expectOutput("own\ngit\n", "cat /media/logo /cache/manifest")
 
 	c.git("rm", "-f", "media/icons/a")
-	c.deploy(0, "the removed ./media/icons/a will stay", "--safe")
+	c.deploy(0, "the removal of ./media/icons/a deletes nothing", "--safe")
 	c.expectOutput("own\n", "cat /media/icons/a")
 
 	c.track("compose.selfware.yaml", "x-selfware-volumes: {./media/logo: shipped}\n"+
