@@ -195,7 +195,8 @@ func Settled(c *cli.Context, cl *client.Client, change Change, trees ...string) 
 // explainLostContact returns err. If the cluster could not answer a read, the error says that the change itself has been made.
 func explainLostContact(err error, whatContinues string) error {
 	if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer && show.IsOutage(err) {
-		p.Detail = whatContinues + ", but this command cannot follow it: " + textutil.OmitAdviceToRepeat(p.Detail)
+		cause, _, _ := strings.Cut(p.Detail, " (waited ") // that is only the time of the last attempt
+		p.Detail = whatContinues + ", but this command cannot follow it: " + textutil.OmitAdviceToRepeat(cause)
 	}
 	return err
 }

@@ -16,8 +16,8 @@ func TestWaitWithoutLeaderSaysThatTheDeployContinues(t *testing.T) {
 		t.Errorf("got %q, want %q", err, want)
 	}
 	deposed := &apitype.Problem{Code: apitype.CodeUncertain, Detail: "the leader n2 did not answer; send it again (waited 10s)"}
-	want = "the deploy of shop continues, but this command cannot follow it: the leader n2 did not answer (waited 10s)"
-	if err := explainLostContact(deposed, "the deploy of shop continues"); !strings.Contains(err.Error(), want) {
+	want = "the deploy of shop continues, but this command cannot follow it: the leader n2 did not answer"
+	if err := explainLostContact(deposed, "the deploy of shop continues"); err.Error() != want {
 		t.Errorf("got %q, want %q", err, want)
 	}
 	if err := explainLostContact(errors.New("it was rolled back"), "the deploy of shop continues"); err.Error() != "it was rolled back" {
