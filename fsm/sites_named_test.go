@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/internal/base/site"
 	"github.com/selfware/selfware/tree"
@@ -40,28 +41,29 @@ func TestHostBelongsToWhoeverHasItFirst(t *testing.T) {
 
 // TestNamesAndFilesNeverShareAHost checks P46 with random sign-ups, deploys and rollbacks.
 func TestNamesAndFilesNeverShareAHost(t *testing.T) {
+	var accepted [5]int // by the kind of step
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 46))
 		pick := func(from ...string) string { return from[random.IntN(len(from))] }
-		h, accepted := withNames(t, namedTreeWithURLs(), "a"), 0
+		h := withNames(t, namedTreeWithURLs(), "a")
 		for range 100 {
 			name, domain := pick("a", "b", "c"), pick(".x.test", ".y.test")
 			pool, home := namedTreeWithURLs("http://"+site.NameVariable+domain), treeWithURLs("home", 8081, "http://"+name+domain)
 			for _, spec := range []*tree.Spec{&pool, &home} { // so that a rollout begins, which the next steps may revert
-				spec.Update, spec.Children[0].Program.Dir = new(tree.UpdatePolicy{Parallel: 1}), pick("/1", "/2", "/3")
+				spec.Update, spec.Children[0].Program.Dir = new(tree.UpdatePolicy{Parallel: 1, Deadline: time.Minute}), pick("/1", "/2", "/3")
 			}
-			steps := []Command{
+			steps := [len(accepted)]Command{
 				addNames(name), removeNames(name), applyTree(pool), applyTree(home),
 				verb(VerbRollout+string(tree.RolloutRevert), pick("saas", "home"), ""),
 			}
-			if h.apply(steps[random.IntN(len(steps))])[0].Err == nil {
-				accepted++
+			if kind := random.IntN(len(steps)); h.apply(steps[kind])[0].Err == nil {
+				accepted[kind]++
 			}
 			h.m.View(func(v View) { expectNoSharedHost(t, v, seed) })
 		}
-		if accepted < 30 {
-			t.Errorf("seed %d: only %d steps were accepted", seed, accepted)
-		}
+	}
+	if slices.Min(accepted[:]) < 50 {
+		t.Errorf("too few steps of one kind were accepted: %v", accepted)
 	}
 }
 
