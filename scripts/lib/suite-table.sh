@@ -131,7 +131,7 @@ machines_row() {
 }
 whole_site="$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts"
 machines_row site 14 "$whole_site" 'FirstSite'
-machines_row images 15 "$whole_site" 'Images|Memory|Containers'
+machines_row images 17 "$whole_site" 'Images|Memory|Containers'
 machines_row volumes 10 "$mirror_devices internal/storage/volume" 'Volume|Mirror'
 turn=1 machines_row testing 9 "$whole_site" 'DebianTesting'
 turn=2 machines_row upgrade 9 "$whole_site" 'PreviousRelease'
