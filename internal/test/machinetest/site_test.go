@@ -9,6 +9,10 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
+// lowerPriorityOfSystemd leaves the processor to a new agent. The upgrade reloads systemd while that agent asks for its first
+// lease. A reload keeps an emulated machine busy for 5 to 8 s, and the profile wan stops the database after 13 s without a lease.
+const lowerPriorityOfSystemd = "echo 5 >/sys/fs/cgroup/init.scope/cpu.weight"
+
 // TestFirstSite follows the guide "A site with a database on three machines".
 func TestFirstSite(t *testing.T) {
 	needMachines(t)
@@ -63,6 +67,9 @@ func TestFirstSite(t *testing.T) {
 		deb, err := buildDeb()
 		check(s.t, err)
 		s.installClientFromDeb(deb)
+		for _, m := range s.machines {
+			m.run(lowerPriorityOfSystemd)
+		}
 		s.expectUpgrade(func() { s.followSection("Upgrade selfware") })
 	})
 	s.runStep("replace", s.replaceMachine)
