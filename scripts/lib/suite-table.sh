@@ -108,9 +108,9 @@ mirror_row() {
 		"$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
 		"$3" run_make test-mirror ONLY="$4"
 }
-mirror_row basics 17 "$mirrors $cluster internal/process/keeper internal/storage/volume" \
+mirror_row basics 15 "$mirrors $cluster internal/process/keeper internal/storage/volume" \
 	'FailoverReturn|FreezeEndsWithTheLease|StoredMirror|TwoVersions'
-mirror_row random 17 "$mirrors" 'RandomFaults'
+mirror_row random 19 "$mirrors" 'RandomFaults'
 mirror_row profiles 16 "$mirror_devices gossip/profile.go cluster/lease.go" 'Profile|LongFreeze|StatusAndBackup'
 mirror_row kernel 19 "$mirror_devices" 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
 mirror_row operations 19 "$mirror_devices" 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
