@@ -111,7 +111,7 @@ mirror_row() {
 mirror_row basics 15 "$mirrors $cluster internal/process/keeper internal/storage/volume" \
 	'FailoverReturn|FreezeEndsWithTheLease|StoredMirror|TwoVersions'
 mirror_row random 19 "$mirrors" 'RandomFaults'
-mirror_row profiles 16 "$mirror_devices gossip/profile.go cluster/lease.go" 'Profile|LongFreeze|StatusAndBackup'
+mirror_row profiles 19 "$mirror_devices gossip/profile.go cluster/lease.go" 'Profile|LongFreeze|StatusAndBackup'
 mirror_row kernel 19 "$mirror_devices" 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
 mirror_row operations 19 "$mirror_devices" 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
 mirror_row protection 18 "$mirror_devices" 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
